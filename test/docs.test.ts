@@ -13,12 +13,15 @@ import {
   signatureRefusals,
   verificationRefusals,
 } from '../domain/approvals/refusals.ts';
-import { kubeletClassNames } from '../domain/cluster/kubelet/classification/classes.ts';
+import { kubeletClasses } from '../domain/cluster/kubelet/classification/classes.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
 import { nodeScripts } from '../domain/run/node-scripts.ts';
 import { runbooks } from '../domain/runbooks/index.ts';
 import { stepsByStrategy } from '../domain/runbooks/kubelet-auth-recovery/steps/index.ts';
-import { kubeletStrategies } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import {
+  kubeletStrategies,
+  type KubeletStrategy,
+} from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 
 function page(name: string): string {
   return readFileSync(new URL(`../docs/${name}`, import.meta.url), 'utf8');
@@ -53,7 +56,7 @@ function kubeletRows(code: RegExp): { name: string; code: string; text: string }
 test('the KubeletAuthRecovery page names every fault class', () => {
   assert.deepEqual(
     kubeletRows(/^C\d$/).map(({ code, name }) => [code, name]),
-    Object.entries(kubeletClassNames),
+    Object.values(kubeletClasses).map(({ code, name }) => [code, name]),
   );
 });
 
@@ -61,10 +64,11 @@ test('the KubeletAuthRecovery page lists the steps of every strategy, in order',
   const rows = kubeletRows(/^(R\d\w?|G|CA)$/);
   assert.deepEqual(
     rows.map(({ code, name }) => [code, name]),
-    Object.entries(kubeletStrategies).map(([code, { name }]) => [code, name]),
+    Object.values(kubeletStrategies).map(({ code, name }) => [code, name]),
   );
   const shared = /^(backup|\w+-remediators|verify(-graduated|-platform)?|withdraw-admin|graduate|follow-up)$/;
-  for (const [code, steps] of Object.entries(stepsByStrategy)) {
+  for (const [strategy, steps] of Object.entries(stepsByStrategy)) {
+    const { code } = kubeletStrategies[strategy as KubeletStrategy];
     const listed = rows.find((row) => row.code === code)?.text.match(/[\w-]+/g) ?? ([] as string[]);
     const expected = steps.map(({ id }) => id).filter((id) => listed.includes(id) || !shared.test(id));
     assert.deepEqual(listed, expected, code);

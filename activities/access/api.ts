@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { isExpiringSoon, isTokenExpired, type OwnToken } from '../../domain/cluster/own-token.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import { canI, readUserInfo, type ResourceAttributes } from '../cluster/control-plane/read-permissions.ts';
 import { readRemediators } from '../cluster/platform/observe-platform.ts';
@@ -169,7 +170,7 @@ function objectsOf({ apiGroups, resources, resourceNames }: Rule) {
   return apiGroups.flatMap((group) =>
     resources.flatMap((written) => {
       const [resource = '', subresource] = written.split('/');
-      const kind = { group, resource, ...(subresource === undefined ? {} : { subresource }) };
+      const kind = { group, resource, ...ifDefined({ subresource }) };
       return resourceNames?.map((name) => Object.assign({ name }, kind)) ?? [kind];
     }),
   );

@@ -82,7 +82,7 @@ function checkRunbooks({ runbooks, errors }: Catalog): Check[] {
   const names = runbooks.map(({ name }) => name).join(', ');
   return [
     ...(names === '' ? [] : [good('runbooks', `Custom runbooks: ${names}`)]),
-    ...errors.map((error) => wrong('runbooks', error, scriptedRefusals.RunbookUnavailable.handOver)),
+    ...errors.map((error) => wrong('runbooks', error, scriptedRefusals.RunbookUnavailable.nextStep)),
   ];
 }
 

@@ -8,6 +8,7 @@ import {
   type LatestBackups,
 } from '../../domain/backups/backup.ts';
 import { type BackupDetails, isTested } from '../../domain/backups/record.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { readingOf } from '../cluster/control-plane/readings.ts';
 import { failure, messageOf } from '../common/failure.ts';
 import { redact } from '../common/redact.ts';
@@ -78,7 +79,7 @@ export async function readBackupStatus(access: ClusterAccess): Promise<BackupSta
     // If this cannot be read, the missing backups are still reported.
     everyMs === undefined ? undefined : lastOutcome(name).catch(() => undefined),
   ]);
-  return { latest, restoreTest, ...(everyMs !== undefined && { everyMs }), ...outcome };
+  return { latest, restoreTest, ...ifDefined({ everyMs }), ...outcome };
 }
 
 async function latestIn(store: ObjectStore, cluster: string, expectsTest: boolean): Promise<LatestBackups> {

@@ -1,4 +1,5 @@
 import { components } from '../../domain/cluster/host/programs.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import type {
   CertificatesInspection,
@@ -54,7 +55,7 @@ function parseInspection(
     certificates: parseCertificateFiles(requireValue(values, 'certificates')),
     faults: parseFaults(values),
     ...parseContainers(values, node),
-    ...(version !== undefined && { kubeadm: version }),
+    ...ifDefined({ kubeadm: version }),
     versions: [...new Set(tags)],
     clockErrorMs: Math.max(
       0,

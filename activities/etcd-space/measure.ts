@@ -1,5 +1,6 @@
 import { defaultDataDirectory } from '../../domain/cluster/etcd/names.ts';
 import { type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import type { KindSize, MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
 import { mapReading, readingOf } from '../cluster/control-plane/readings.ts';
 import type { Self } from '../cluster/etcd/parse/etcdctl.ts';
@@ -70,7 +71,7 @@ function onlySpace(member: MemberMeasurement): MemberSpace {
   const space = { fileBytes, inUseBytes, quotaBytes, freeBytes, isDefragmenting };
   return {
     ...space,
-    ...(snapshotFreeBytes !== undefined && { snapshotFreeBytes }),
+    ...ifDefined({ snapshotFreeBytes }),
     ...(directory && { directory }),
     ...(member.image && { image: member.image }),
   };

@@ -1,3 +1,4 @@
+import { ifDefined } from '../../domain/if-defined.ts';
 import { certificateFault } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import type {
   Hangs,
@@ -124,7 +125,7 @@ export function parseExamined(values: Values, node: string): InspectedKubelet {
     ...(/^[\w:/,-]{1,200}$/.test(hang) && { hang }),
     ...parseProcess(values),
     api: parseApi(values),
-    ...(fault === undefined ? {} : { certificateFault: fault }),
+    ...ifDefined({ certificateFault: fault }),
     disk: {
       path: verbatim(requireValue(values, 'disk.path')),
       freeBytes: count(requireValue(values, 'disk.free'), 'disk.free'),

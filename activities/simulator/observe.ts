@@ -7,6 +7,7 @@ import type {
   WorkerNode,
 } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
@@ -26,7 +27,7 @@ import {
 } from './observations/control-plane.ts';
 import { knownValue, yearsAfter } from './observations/etcd.ts';
 import { simulationOf } from './platforms.ts';
-import { type SimulatedCluster, type SimulatedNode } from './state.ts';
+import type { SimulatedCluster, SimulatedNode } from './state.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
@@ -189,7 +190,7 @@ function runRecordOf(node: SimulatedNode, runId: string): RunOnNode {
   return {
     runId,
     hasDirectory: node.backups[runId] !== undefined,
-    ...(concluded === undefined ? {} : { concluded }),
+    ...ifDefined({ concluded }),
     aborted: concluded === 'put back',
     holdsBootstrap: node.bootstrap.by === runId,
     restarts: node.restarts.filter((one) => one.startsWith(`${runId}/`)).length,

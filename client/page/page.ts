@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { ifDefined } from '../../domain/if-defined.ts';
 import type { Logger } from '../../worker/logger.ts';
 import { isFailure } from '../failure.ts';
 import { type Api, type ApiRequest, type ApiResponse, statusOf } from '../triggers/api.ts';
@@ -105,7 +106,7 @@ const titles: Record<number, string> = {
 /** A document for a person who followed a link, and plain text for the script. */
 function refuse(visit: Visit, error: unknown): ApiResponse {
   const { status, sentence, because } = explain(error);
-  const log = { refused: sentence, ...(because !== undefined && { because }) };
+  const log = { refused: sentence, ...ifDefined({ because }) };
   if (visit.request.method === 'POST' || status === 421) return { status, body: sentence, log };
   if (status === 401) return { ...document(status, signInView(), visit), log };
   const retryMs = status === 503 ? RUN_REFRESH_MS : undefined;

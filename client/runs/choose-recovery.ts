@@ -54,7 +54,7 @@ function withoutRunbook(diagnosis: HealthCheckResult, node: string | undefined):
 export function relatedRunbook(diagnosis: HealthCheckResult, node: string | undefined): string | undefined {
   const findings = findingsOn(diagnosis.findings, node);
   // The last match has the widest scope: quorum loss explains more than a failed member does.
-  return recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...diagnosis, findings }))?.name;
+  return recoveries.findLast(({ proposal }) => proposal?.explainsRefusal?.({ ...diagnosis, findings }))?.name;
 }
 
 /** A cause can have a runbook that this request does not start: Cleanup, or one for another node. */

@@ -1,3 +1,4 @@
+import { ifDefined } from '../../domain/if-defined.ts';
 import type { RecoveryRequest, RunState } from '../../domain/run/run.ts';
 import { renderHealth } from '../commands/diagnose/render.ts';
 import type { Context } from '../context.ts';
@@ -44,7 +45,7 @@ export function requestOf(context: Context, cluster: string, options: RunOptions
     cluster,
     requester: claimedName(context, by),
     origin: 'cli',
-    ...(node === undefined ? {} : { node }),
+    ...ifDefined({ node }),
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
     ...(restore && { restore }),

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Bucket } from '../../activities/connections/storage/object-store.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import { parseDuration } from '../../worker/config/schema/duration.ts';
@@ -59,7 +60,7 @@ export async function planBackups(
 
 function settingsIn({ backupEvery: every, bucket }: BackupRequest): Pick<Entry, 'backups'> | undefined {
   if (every === undefined && !bucket) return undefined;
-  return { backups: { ...(every !== undefined && { every }), ...(bucket && { s3: bucket }) } };
+  return { backups: { ...ifDefined({ every }), ...(bucket && { s3: bucket }) } };
 }
 
 async function findKey({

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
 import { clusterQueue, type ClustersByQueue, runbookQueue } from '../../workflows/messages.ts';
@@ -85,7 +86,7 @@ async function describeQueue(session: Session, name: string, clusters: string[])
 
 function parseWorkerIdentity(identity: string): RunningWorker {
   const [, name, version] = /^cpr-worker\/([^/]+\/\d+)(?:\/(.+))?$/.exec(identity) ?? [];
-  return { name: name ?? identity, ...(version === undefined ? {} : { version }) };
+  return { name: name ?? identity, ...ifDefined({ version }) };
 }
 
 function noWorker({ place }: Session, cluster: string, missing: string[]): Error {

@@ -51,7 +51,7 @@ export function needsSignature(state: RunState, intent: Intent): boolean {
 
 /** Advice for when an abort is no longer possible. */
 function insteadOfAbort({ runbook, cluster, node = cluster }: RunState): string {
-  const why = runbookNamed(runbook)?.abortRefusal?.(node);
+  const why = runbookNamed(runbook)?.abort?.refusal(node);
   return `${why ?? 'The changes cannot be rolled back.'} Let the run finish. If a step is blocked, fix the reported error and retry the step.`;
 }
 

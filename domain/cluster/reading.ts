@@ -1,3 +1,4 @@
+import { ifDefined } from '../if-defined.ts';
 import type { Classification, FailureReason } from './failure-reason.ts';
 import { classifyReleased } from './released-reasons.ts';
 
@@ -36,7 +37,7 @@ export function unknown(
   cause?: string,
   classification?: Classification,
 ): Unknown {
-  return { known: false, why, source, ...(cause === undefined ? {} : { cause }), ...classification };
+  return { known: false, why, source, ...ifDefined({ cause }), ...classification };
 }
 
 export function classificationOf(reading: Unknown): Classification {

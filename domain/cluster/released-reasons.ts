@@ -1,3 +1,4 @@
+import { ifDefined } from '../if-defined.ts';
 import type { Classification, FailureReason } from './failure-reason.ts';
 
 /**
@@ -23,7 +24,7 @@ const releasedMessages: [FailureReason, RegExp][] = [
 export function classifyReleased(message: string): Classification {
   for (const [reason, pattern] of releasedMessages) {
     const [matched, found] = pattern.exec(message) ?? [];
-    if (matched !== undefined) return { reason, ...(found !== undefined && { found }) };
+    if (matched !== undefined) return { reason, ...ifDefined({ found }) };
   }
   return {};
 }

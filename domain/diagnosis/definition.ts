@@ -130,7 +130,7 @@ export function onEachMaster(
 
 /** The kubelet has created a CSR and only needs it approved. */
 export function waitsForApproval({ kubelet }: ObservedMaster): boolean {
-  return kubelet.standing === 'lost' && kubelet.class === 'C1';
+  return kubelet.standing === 'lost' && kubelet.class === 'csrPending';
 }
 
 /** True during an update or the initial installation. */

@@ -3,6 +3,7 @@ import { isCause, isCausedBy } from '../diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../diagnosis/finding.ts';
 import { apiOutageOf } from '../diagnosis/outage.ts';
 import type { HealthVerdict } from '../diagnosis/overview/checks.ts';
+import { ifDefined } from '../if-defined.ts';
 import { plain } from '../pages/markdown.ts';
 import { chooseRunbook } from '../runbooks/choose-runbook.ts';
 
@@ -125,7 +126,7 @@ function faultOf(finding: Finding, result: CheckResult): Fault {
   const details = [sentence, errors[0]?.fact ?? '', whyNoRecovery(finding, result)];
   return {
     code,
-    ...(node !== undefined && { node }),
+    ...ifDefined({ node }),
     headline: missingIn(result) === 'worker' ? 'its health check fails' : plain(headlineOf(finding), 300),
     ...('runbook' in remedy && { runbook: remedy.runbook }),
     outage:

@@ -1,3 +1,4 @@
+import { ifDefined } from '../if-defined.ts';
 import { type Fault, keyOf } from '../incidents/check-summary.ts';
 import { flappingMs, type TrackedFault } from '../incidents/incident.ts';
 import { shellWord } from '../pages/waiting.ts';
@@ -50,7 +51,7 @@ export function alertOf(cluster: string, fault: Pick<TrackedFault, 'code' | 'nod
 
 function about(cluster: string, fault: TrackedFault, event: 'finding' | 'cleared', at: string) {
   const { code, node, since } = fault;
-  const finding = { code, ...(node !== undefined && { node }), since };
+  const finding = { code, ...ifDefined({ node }), since };
   const severity: AlertSeverity = fault.isWarning ? 'warning' : 'critical';
   return {
     id: notificationId(cluster, keyOf(fault), event, at),

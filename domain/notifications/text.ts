@@ -1,4 +1,5 @@
 import { effectiveResponses, missingApprovals } from '../approvals/approval.ts';
+import { ifDefined } from '../if-defined.ts';
 import { plain } from '../pages/markdown.ts';
 import { commandOf } from '../pages/next-steps.ts';
 import { approvedBy, doneOf, endOf } from '../pages/run-summary.ts';
@@ -46,7 +47,7 @@ export function notificationFor(
     ...text,
     run: {
       runbook,
-      ...(node !== undefined && { node }),
+      ...ifDefined({ node }),
       workflowId: workflow,
       runId,
       firstRun,

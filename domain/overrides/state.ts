@@ -1,4 +1,5 @@
 import { fieldsOf, timeOf } from '../approvals/input.ts';
+import { ifDefined } from '../if-defined.ts';
 import { code, list, paragraphs, safe } from '../pages/markdown.ts';
 import { excerpt } from '../text.ts';
 import {
@@ -69,7 +70,7 @@ export function parseOverrideRequest(
     target,
     owner,
     deadline: new Date(ends).toISOString(),
-    ...(ending === undefined ? {} : { because: ending }),
+    ...ifDefined({ because: ending }),
     ...(typeof lookAgainMs === 'number' && lookAgainMs >= 0 && lookAgainMs <= 30_000 ? { lookAgainMs } : {}),
   };
 }

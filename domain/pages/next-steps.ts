@@ -11,7 +11,7 @@ export function nextSteps(state: RunState): string {
     return `This run made no changes. To propose the plan again, run "${commandOf(state)}".`;
   const { done, failed, undone } = stepEffectsOf(state);
   const isRolledBack = !state.actedBefore && undone.length > 0 && done.length + failed.length === 0;
-  const { afterRollback } = runbookNamed(runbook) ?? {};
+  const afterRollback = runbookNamed(runbook)?.abort?.afterRollback;
   if (isRolledBack && afterRollback !== undefined) return afterRollback;
   return `${stillToDo(state)}Run "cpr diagnose ${cluster}" to see the cluster's state and any leftovers, and "${commandOf(state)}" to plan the remaining work.`;
 }

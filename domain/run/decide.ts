@@ -16,20 +16,20 @@ import type { Decision, Refuse, Verdict } from './verdict.ts';
 
 /** Refusals that precede or override the decision of any runbook. */
 export const platformRefusals = {
-  UnsupportedPlatform: { handOver: `${supportedPlatforms} Use this platform's own recovery procedures.` },
+  UnsupportedPlatform: { nextStep: `${supportedPlatforms} Use this platform's own recovery procedures.` },
   WrongPlatform: {
-    handOver:
+    nextStep:
       'Run `cpr setup` for this cluster again, which corrects `platform` in the inventory and the roles. Then restart the worker.',
   },
-  ExternalEtcd: { handOver: 'Repair etcd on its own machines, with the tools that installed it.' },
+  ExternalEtcd: { nextStep: 'Repair etcd on its own machines, with the tools that installed it.' },
   ManifestUnreadable: {
-    handOver:
+    nextStep:
       'Correct the manifest: it must start the component directly, with its settings as flags. Compare it with a working copy, such as those in /etc/kubernetes/tmp. Then start again.',
   },
-  NoRunbookApplies: { handOver: 'Run `cpr diagnose` for the cause and the next step.' },
-  ProgramMissing: { handOver: 'Then try again.' },
+  NoRunbookApplies: { nextStep: 'Run `cpr diagnose` for the cause and the next step.' },
+  ProgramMissing: { nextStep: 'Then try again.' },
   UpgradeUnfinished: {
-    handOver:
+    nextStep:
       'Finish the upgrade on every master (`kubeadm upgrade apply`, then `kubeadm upgrade node`), then try again. If this fault prevents that, repair it manually.',
   },
 } satisfies Record<string, Refusal>;
@@ -80,14 +80,14 @@ export function refuseUnrepairable(
 
 function forSingleMaster({ refusals }: Runbook, refusal: Refuse): Refuse {
   const table: Record<string, Refusal> = { ...commonRefusals, ...refusals };
-  const { handOver = '', onSingleMaster } = table[refusal.reason] ?? {};
+  const { nextStep = '', onSingleMaster } = table[refusal.reason] ?? {};
   return onSingleMaster
-    ? { ...refusal, handOver: refusal.handOver.replace(handOver, onSingleMaster) }
+    ? { ...refusal, handOver: refusal.handOver.replace(nextStep, onSingleMaster) }
     : refusal;
 }
 
 function checkInstallation(
-  { name, needsLocalEtcd }: Runbook,
+  { name, installation: rules }: Runbook,
   { observation }: AnyDecisionInput,
 ): Refuse | undefined {
   const { mismatch, externalEtcd, systemdEtcd } = observation.installation ?? {};
@@ -95,7 +95,7 @@ function checkInstallation(
     const reason = mismatch.platformName ? 'WrongPlatform' : 'UnsupportedPlatform';
     return refuse(reason, describeMismatch(observation.cluster, observation, mismatch), mismatch.evidence);
   }
-  if (!externalEtcd || !needsLocalEtcd) return undefined;
+  if (!externalEtcd || !rules?.needsLocalEtcd) return undefined;
   const where = systemdEtcd ? 'runs under systemd' : 'does not run on the masters';
   const refusal = refuse('ExternalEtcd', `${name} does not apply, because etcd ${where}`, externalEtcd);
   return systemdEtcd ? { ...refusal, handOver: systemdEtcdAdvice } : refusal;
@@ -106,12 +106,12 @@ function checkInstallation(
  * without them, so it is replaced too.
  */
 function unlessProgramMissing<P extends Plan>(
-  { name, healthyRefusal, ignoresMissingPrograms }: Runbook,
+  { name, healthyRefusal, installation: rules }: Runbook,
   { installation }: WithInstallation,
   decision: Decision<P>,
 ): Decision<P> {
   const missing = installation?.missingPrograms;
-  if (!missing || ignoresMissingPrograms) return decision;
+  if (!missing || rules?.ignoresMissingPrograms) return decision;
   const isAffected =
     decision.kind === 'proceed'
       ? missing.some(({ node }) => [node, decision.plan.cluster].includes(decision.plan.target))
@@ -135,7 +135,7 @@ function checkUpgrade<Input extends AnyDecisionInput>(
   input: Input,
 ): Refuse | undefined {
   const upgrade = input.observation.installation?.upgrade;
-  if (!upgrade || !runbook.yieldsToUpgrade?.(input)) return undefined;
+  if (!upgrade || !runbook.installation?.yieldsToUpgrade?.(input)) return undefined;
   return refuse(
     'UpgradeUnfinished',
     'an upgrade of the control plane is in progress or was interrupted',
@@ -161,7 +161,7 @@ function checkManifests(
   plan: Plan,
   { installation }: WithInstallation,
 ): Refuse | undefined {
-  if (runbook.ignoresManifests) return undefined;
+  if (runbook.installation?.ignoresManifests) return undefined;
   const error = installation?.manifestErrors?.find(({ node }) => [node, plan.cluster].includes(plan.target));
   return error && refuse('ManifestUnreadable', error.fact, [{ fact: error.fact, source: error.source }]);
 }

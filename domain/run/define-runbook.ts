@@ -1,5 +1,5 @@
 import type { Plan } from './plan.ts';
-import type { AnyDecisionInput, DecisionInput, ExtraObservations, Runbook } from './runbook.ts';
+import type { AnyDecisionInput, ProposalRules, Runbook } from './runbook.ts';
 import { decideScripted } from './scripted/decide.ts';
 import type { ScriptedDefinition } from './scripted/definition.ts';
 import { outageRunbook } from './scripted/outage.ts';
@@ -8,14 +8,11 @@ import { scriptedRunbook, type ScriptedRunbook } from './scripted/runbook.ts';
 /** A built-in runbook that decides and plans for itself. */
 type Definition<P extends Plan, Input extends AnyDecisionInput, Detail> = Omit<
   Runbook<P, Input, Detail>,
-  'command' | 'healthCheckInput' | 'definition'
+  'command' | 'proposal' | 'definition'
 > & {
   /** Defaults to `recover`. */
   command?: Runbook['command'];
-  healthCheckInput?: (
-    input: DecisionInput,
-    extra: ExtraObservations,
-  ) => NoInfer<{ [Key in keyof Input]: unknown }>;
+  proposal?: ProposalRules<NoInfer<{ [Key in keyof Input]: unknown }>>;
 };
 
 export function defineRunbook<P extends Plan, Input extends AnyDecisionInput, Detail extends string = never>(

@@ -5,8 +5,8 @@ import type { Refuse } from './verdict.ts';
 /** A reason for a run to make no changes. Its key in the table is its name, which has a section in docs/refusals.md. */
 export interface Refusal {
   /** What the user should do instead. */
-  handOver: string;
-  /** Replaces `handOver` if the inventory has one master. */
+  nextStep: string;
+  /** Replaces `nextStep` if the inventory has one master. */
   onSingleMaster?: string;
   /**
    * The condition may be transient, so the run checks up to three times before it ends: `always`, only once the fault
@@ -37,7 +37,7 @@ export function createRefusers<Reason extends string>(table: Record<Reason, Refu
     reason,
     because: asSentence(because),
     evidence,
-    handOver: `${table[reason].handOver} See \`cpr explain ${reason}\`.`,
+    handOver: `${table[reason].nextStep} See \`cpr explain ${reason}\`.`,
   });
   const refuse = (...args: [Reason, string, Evidence[]]) => refuseFor(preflightFailure(...args));
   return { refuse, refuseFor };
@@ -58,62 +58,62 @@ export function firstPreflightFailure<Subject, Reason extends string>(
 /** Refusals shared by several runbooks, and those raised by the run itself. */
 export const commonRefusals = {
   EvidenceIncomplete: {
-    handOver: 'The evidence shows what could not be read. Fix that, then try again.',
+    nextStep: 'The evidence shows what could not be read. Fix that, then try again.',
     reobserve: 'always',
   },
   ApiUnreachable: {
-    handOver:
+    nextStep:
       'Restore access to the API server first. Check etcd, kube-apiserver and the load balancer, in that order. If etcd has lost quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
     onSingleMaster:
       'This runbook needs the API. On the master, check the kubelet, the container runtime, etcd and kube-apiserver, in that order. `cpr diagnose` shows which one fails.',
     reobserve: 'was-seen',
   },
-  UnknownNode: { handOver: 'Use the name shown by `kubectl get nodes`, or add the node to clusters.yaml.' },
+  UnknownNode: { nextStep: 'Use the name shown by `kubectl get nodes`, or add the node to clusters.yaml.' },
   NodeUnreachable: {
-    handOver: 'Restore SSH access to the node (console, BMC or jump host), then try again.',
+    nextStep: 'Restore SSH access to the node (console, BMC or jump host), then try again.',
     reobserve: 'was-seen',
   },
   OtherMasterUnhealthy: {
-    handOver:
+    nextStep:
       'Fix the other master first: changing this one now would risk the control plane. `cpr diagnose` shows its fault, and `cpr recover` without options repairs faults in a safe order.',
     onSingleMaster: 'Repair the control plane first. `cpr diagnose` shows the cause.',
     reobserve: 'was-shown',
   },
   OtherMasterUnknown: {
-    handOver: 'First check whether the other masters are healthy.',
+    nextStep: 'First check whether the other masters are healthy.',
     onSingleMaster:
       'Run `cpr diagnose` to check etcd. If the evidence names a master that clusters.yaml lacks, add it.',
     reobserve: 'was-seen',
   },
   SignerDown: {
-    handOver:
+    nextStep:
       'Restore the kube-controller-manager first: certificates cannot be issued without it. If it depends on this node, `cpr recover --break-glass` proposes giving the kubelet temporary cluster-admin until it is running again.',
     reobserve: 'was-shown',
   },
   TwoMatchingCsrs: {
-    handOver:
+    nextStep:
       'Find out who submitted the CSRs, deny those that are not the kubelet’s (`kubectl certificate deny`), then try again.',
   },
   BootstrapSecretMissing: {
-    handOver: 'Restore the secret openshift-machine-config-operator/node-bootstrapper-token first.',
+    nextStep: 'Restore the secret openshift-machine-config-operator/node-bootstrapper-token first.',
   },
   EndpointMismatch: {
-    handOver: 'Find out which API server address is correct, and fix the kubeconfig that differs.',
+    nextStep: 'Find out which API server address is correct, and fix the kubeconfig that differs.',
   },
   ManifestChanged: {
-    handOver:
+    nextStep:
       'Revert each manifest to the version that its running pod was created from, or stop the pod if it must not run. Then try again.',
   },
   EtcdWouldStartEmpty: {
-    handOver:
+    nextStep:
       'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, then run `cpr recover` for the kubelet, and again for the member.',
   },
-  NoRoomForBackup: { handOver: 'Free up space under /var on the node, then try again.' },
+  NoRoomForBackup: { nextStep: 'Free up space under /var on the node, then try again.' },
   ClassNotSupported: {
-    handOver: 'Repair the fault manually. The evidence shows why no automatic recovery is safe here.',
+    nextStep: 'Repair the fault manually. The evidence shows why no automatic recovery is safe here.',
   },
   ApprovalsNotConfigured: {
-    handOver:
+    nextStep:
       'Set an approval mode for this cluster in clusters.yaml: "approvals: signed" with "approvers", or "approvals: open" if anyone with access to Temporal may repair it (see `cpr explain choosing-a-mode`). Restart the cpr worker.',
   },
 } satisfies Record<string, Refusal>;

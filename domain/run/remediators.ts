@@ -1,5 +1,6 @@
 import { fieldsOf } from '../approvals/input.ts';
 import type { PlannedRemediator, Remediator } from '../cluster/platform-view.ts';
+import { ifDefined } from '../if-defined.ts';
 import {
   addAnnotation,
   type JsonPatch,
@@ -65,7 +66,7 @@ export function remediatorsToPause(remediators: readonly Remediator[] = []): Pla
 }
 
 function toParameter({ kind, namespace, name, pausedBy }: Remediator): PlannedRemediator {
-  return { kind, namespace, name, ...(pausedBy === undefined ? {} : { pausedBy }) };
+  return { kind, namespace, name, ...ifDefined({ pausedBy }) };
 }
 
 export function remediatorName({ kind, namespace, name }: Omit<PlannedRemediator, 'pausedBy'>): string {

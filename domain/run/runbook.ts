@@ -40,20 +40,28 @@ export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput =
   summary(plan: P): Omit<PlanSummary, 'steps'>;
   /** `kept`: what the run leaves behind, one sentence each. */
   achieved(plan: P, kept: readonly string[]): PlanResult;
-  /** What to check after an abort that rolled everything back. */
-  afterRollback?: string;
-  /** Why an abort is refused after the point of no return. */
-  abortRefusal?: (target: string) => string;
+  /** The runbook's own words about an abort. */
+  abort?: {
+    /** What to check after everything was rolled back. */
+    afterRollback: string;
+    /** Why it is refused after the point of no return. */
+    refusal: (target: string) => string;
+  };
   /** Describes how the parameters of two plans differ. */
   changedParameters?(before: P, after: P): string[];
   /** An activity that collects a detailed observation for this runbook, passed to `decide` as `closer`. */
   detailActivity?: Detail;
-  /** Builds the health check's input to `decide`, if that needs more than the standard input. */
-  healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => object;
-  /** Whether a cause without a remedy is in this runbook's area, so that its closer inspection should decide. */
-  explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
-  /** The health check does not propose the runbook while any of these findings is present. */
-  blockedBy?: readonly string[];
+  /**
+   * What a run repairs. By default, it is one master. `node`: any one node, including the workers, which the inventory
+   * does not list. `cluster`: the whole cluster, or the affected nodes in turn.
+   */
+  scope?: 'node' | 'cluster';
+  installation?: InstallationRules<Input>;
+  proposal?: ProposalRules;
+}
+
+/** Where the runbook differs from the default checks of how a cluster is installed. */
+export interface InstallationRules<Input> {
   /** The runbook is refused if etcd does not run on the masters. */
   needsLocalEtcd?: true;
   /** The runbook also works on a master whose static pod manifests are not understood. */
@@ -62,10 +70,16 @@ export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput =
   ignoresMissingPrograms?: true;
   /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
   yieldsToUpgrade?: (input: Input) => boolean;
-  /** The runbook also repairs worker nodes, which the inventory does not list. */
-  includesWorkers?: true;
-  /** The run is not tied to one node: it covers the whole cluster, or the affected nodes in turn. */
-  oneAfterAnother?: true;
+}
+
+/** How the health check and `cpr recover` choose the runbook. */
+export interface ProposalRules<Input = object> {
+  /** Builds the health check's input to `decide`, if that needs more than the standard input. */
+  healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => Input;
+  /** Whether a cause without a remedy is in this runbook's area, so that its closer inspection should decide. */
+  explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
+  /** The health check does not propose the runbook while any of these findings is present. */
+  blockedBy?: readonly string[];
 }
 
 /** The result of completing the whole plan. */

@@ -1,6 +1,7 @@
 import { isFixedBy } from '../diagnosis/causes/causes.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { stalledFindings } from '../diagnosis/findings/node/stalled.ts';
+import { ifDefined } from '../if-defined.ts';
 import type { Runbook } from '../run/runbook.ts';
 import { runbooks } from './index.ts';
 
@@ -21,10 +22,10 @@ export function chooseRunbook(findings: Finding[], named?: string): Choice | und
   const choices = runbooks.flatMap((runbook): Choice[] => {
     const matching = relevant.filter((finding) => isFixedBy(runbook.name, finding));
     const [finding] = matching;
-    if (!finding || findings.some(({ code }) => runbook.blockedBy?.includes(code))) return [];
+    if (!finding || findings.some(({ code }) => runbook.proposal?.blockedBy?.includes(code))) return [];
     const nodes = [...new Set(matching.flatMap(({ node }) => node ?? []))];
-    const node = nodes.length === 1 || runbook.oneAfterAnother ? nodes[0] : undefined;
-    return [{ runbook, finding, ...(node === undefined ? {} : { node }) }];
+    const node = nodes.length === 1 || runbook.scope === 'cluster' ? nodes[0] : undefined;
+    return [{ runbook, finding, ...ifDefined({ node }) }];
   });
   const urgent = relevant.filter((one) => one.repairFirst && choices.some(({ finding }) => finding === one));
   // Everything needs the kubelet and the runtime. The rest is in dependency order: a renewal precedes a restore.

@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { LineCounter } from 'yaml';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { masters } from '../../activities/simulator/observations/control-plane.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import type { EtcdPolicy, Policy } from '../../domain/run/policy/policy.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { applyDefaults } from './defaults.ts';
@@ -133,7 +134,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
     ...(approvers && { approvers: toApprovers(approvers, baseDir) }),
     policy: toPolicy(written, site),
     etcd: toEtcdPolicy(written),
-    ...(taskQueue !== undefined && { taskQueue }),
+    ...ifDefined({ taskQueue }),
     ...(alerts && { alerts }),
     ...(azure && { azure }),
   };
@@ -167,7 +168,7 @@ function toClusterAccess(
     ssh: { user: ssh.user, ...(ssh.config === undefined ? {} : { config: resolve(baseDir, ssh.config) }) },
     ...(nodeAccess === 'pod' && { nodeAccess }),
     ...(nodePod && { nodePod }),
-    ...(recordConfiguration !== undefined && { recordConfiguration }),
+    ...ifDefined({ recordConfiguration }),
     masters: written.masters,
     ...(snapshots && { snapshots: { ...snapshots, directory: resolve(baseDir, snapshots.directory) } }),
     ...(backups && { backups: toBackups(backups, baseDir) }),
@@ -181,7 +182,7 @@ function toBackups(
   const credentials = s3?.credentials === undefined ? {} : { credentials: resolve(baseDir, s3.credentials) };
   return {
     ...policy,
-    ...(every !== undefined && { everyMs: every }),
+    ...ifDefined({ everyMs: every }),
     ...(s3 && { s3: { ...s3, ...credentials } }),
   };
 }

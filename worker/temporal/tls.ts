@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import type { ClientConnectConfig } from '@temporalio/envconfig';
+import { ifDefined } from '../../domain/if-defined.ts';
 
 export type TlsSettings = ClientConnectConfig['connectionOptions']['tls'];
 
@@ -26,7 +27,7 @@ export function probeTls(address: string, settings: TlsSettings): Promise<Handsh
     const end = (ended?: string) => {
       clearTimeout(timer);
       socket?.destroy();
-      resolve({ ...seen, ...(ended === undefined ? {} : { ended }) });
+      resolve({ ...seen, ...ifDefined({ ended }) });
     };
     let timer = setTimeout(end, HANDSHAKE_TIMEOUT_MS, 'ETIMEDOUT');
     try {

@@ -1,5 +1,6 @@
 import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
 import type { Evidence } from '../../domain/cluster/reading.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { commandOf, nextSteps } from '../../domain/pages/next-steps.ts';
 import { describeRemainingChanges } from '../../domain/run/outcome/run-effects.ts';
 import type { Plan } from '../../domain/run/plan.ts';
@@ -96,8 +97,7 @@ export function healed(
     status: serving ? 'owed' : 'healed',
     sentence: `${what}${late}`,
     evidence,
-    ...(owed === undefined ? {} : { owed }),
-    ...(handOver === undefined ? {} : { handOver }),
+    ...ifDefined({ owed, handOver }),
   };
 }
 
@@ -124,7 +124,7 @@ export function approvalsNotConfigured(state: RunState, verdict: Proceed): Endin
     reason: 'ApprovalsNotConfigured',
     sentence: `No approval mode is configured for ${cluster} in the inventory, so this run observes and plans but makes no changes.`,
     evidence: verdict.evidence,
-    handOver: `${commonRefusals.ApprovalsNotConfigured.handOver} Then run "${commandOf(state)}" again.`,
+    handOver: `${commonRefusals.ApprovalsNotConfigured.nextStep} Then run "${commandOf(state)}" again.`,
   };
 }
 

@@ -3,6 +3,7 @@ import { assess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.
 import type { MemberStateName } from '../../domain/cluster/etcd/assessment/member-state.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { defaultEtcdPolicy, type EtcdPolicy } from '../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { EtcdDecision } from '../../domain/runbooks/etcd-recovery/decide.ts';
@@ -32,7 +33,7 @@ export async function observeEtcd(
 ): Promise<EtcdObservation> {
   const before = memory.sighting;
   const { cluster } = run.request;
-  const input = { cluster, ...(before === undefined ? {} : { before }) };
+  const input = { cluster, ...ifDefined({ before }) };
   const observation = await clusterActivities(cluster).observe.observeEtcd.executeWithOptions(label, [input]);
   reportApiRoute(run, observation.api);
   const sighting = sightingOf(observation);

@@ -6,6 +6,7 @@ import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { hasMemberProblem, unreachableIn } from '../../domain/diagnosis/findings/etcd/member-problems.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import type { HealthCheckResult } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 
@@ -23,7 +24,7 @@ export async function observeMembers(
   const before = previousSighting(cluster);
   const input = {
     cluster,
-    ...(before === undefined ? {} : { before }),
+    ...ifDefined({ before }),
     silent: unreachableIn(observation),
     forDiagnosis: true,
   };

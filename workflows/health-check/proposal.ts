@@ -1,6 +1,7 @@
 import type { RecoveryHistory } from '../../activities/engine/temporal/recovery-history.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { safe } from '../../domain/pages/markdown.ts';
 import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/policy/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
@@ -59,8 +60,8 @@ async function reasonNotToPropose(
   const now = new Date().toISOString();
   const details = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
   const baseInput = { observation, ...details, request, policy, runId: proposalRunId, scripts, now };
-  const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };
-  const input = runbook.healthCheckInput?.(baseInput, more) ?? baseInput;
+  const more = { ...ifDefined({ etcd }), etcdPolicy: read.etcd, leaseWatched };
+  const input = runbook.proposal?.healthCheckInput?.(baseInput, more) ?? baseInput;
   // The registry does not know each runbook's input type, which `defineRunbook` has checked.
   const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), input as never);
   const isTriggered = request.origin === 'trigger';
@@ -77,7 +78,7 @@ async function reasonNotToPropose(
 async function start(workflowId: string, request: RecoveryRequest, choice: Choice): Promise<Proposal> {
   const { runbook, finding } = choice;
   const { name } = runbook;
-  const { cluster, node = runbook.oneAfterAnother ? cluster : 'the affected node', requester } = request;
+  const { cluster, node = runbook.scope === 'cluster' ? cluster : 'the affected node', requester } = request;
   const triggeredBy = request.origin === 'trigger' ? `, triggered by ${safe(requester, 200)}` : '';
   const run = await startDetached(name, workflowId, request, [
     `${name} ${cluster}: ${node}`,

@@ -9,6 +9,7 @@ import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { OpenWork } from '../../domain/diagnosis/definition.ts';
 import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { resultOf } from '../../domain/diagnosis/result.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { repairsOnlyWarnings } from '../../domain/incidents/check-summary.ts';
 import { watchdogId } from '../../domain/overrides/override.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
@@ -75,7 +76,7 @@ async function check(
   const leftMs = deadlineMs - Date.now();
   const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation, leftMs)]);
   const open = history.known ? known(openWork(history.value), history.source) : history;
-  const observations = { observation, ...(etcd === undefined ? {} : { etcd }) };
+  const observations = { observation, ...ifDefined({ etcd }) };
   const findings = await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
     { ...observations, open },
   ]);
@@ -150,7 +151,7 @@ async function observeCluster({
 }: HealthCheckInput): Promise<Observation | RoutineCheck | Failed> {
   try {
     return await observeBriefly(cluster, `Observe ${cluster}`, {
-      ...(withinMs !== undefined && { withinMs }),
+      ...ifDefined({ withinMs }),
       ...(mayRecord(cluster) && { mayRecord: true }),
       ...(isScheduled(cluster) && { routine: { pause: pauseWorkflowId(cluster) } }),
     });

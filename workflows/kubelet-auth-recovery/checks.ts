@@ -3,8 +3,8 @@ import type { VerifyInput } from '../../activities/cluster/kubelet/verify-recove
 import { ifDefined } from '../../domain/if-defined.ts';
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { followUpNote, followUpWorkflowId } from '../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
-import { strategyOf } from '../../domain/runbooks/kubelet-auth-recovery/plan/input.ts';
 import type { KubeletPlan } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { strategyOf } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { retryPreflight } from '../engine/execute/fresh-observation.ts';
 import { postpone } from '../engine/execute/point-of-no-return.ts';
 import { type StepContext, stepFailure, waitsUpTo } from '../engine/procedure.ts';
@@ -110,7 +110,7 @@ export async function verifyOperators(
 export async function startFollowUp(step: StepContext, plan: KubeletPlan): Promise<ActivityResult> {
   const { cluster, target: node } = plan;
   const workflowId = followUpWorkflowId(cluster, node);
-  const hasAdmin = strategyOf(plan) === 'R4b';
+  const hasAdmin = strategyOf(plan.pins) === 'adminKubeconfig';
   const input: FollowUpInput = { cluster, node, requester: step.run.request.requester, lent: hasAdmin };
   const started = await startDetached('KubeletFollowUp', workflowId, input, [
     `KubeletFollowUp ${cluster}: ${node}`,

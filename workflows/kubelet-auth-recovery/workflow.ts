@@ -1,12 +1,15 @@
 import { ifDefined } from '../../domain/if-defined.ts';
 import { runRefOf } from '../../domain/run/activities.ts';
-import { type KubeletStepId, strategyOf } from '../../domain/runbooks/kubelet-auth-recovery/plan/input.ts';
+import type { KubeletStepId } from '../../domain/runbooks/kubelet-auth-recovery/plan/input.ts';
 import {
   type KubeletPlan,
   requiredParameter,
 } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
-import { nextCredentials } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import {
+  nextCredentials,
+  strategyOf,
+} from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
 import type { Procedure, StepContext, StepOptions } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
@@ -40,7 +43,7 @@ const resubmitCsr = { from: ['file-request'], patch: 'request-filed-again' };
 export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
   const { cluster, target: node, pins } = plan;
   const onNode = runRefOf(plan);
-  const strategy = strategyOf(plan);
+  const strategy = strategyOf(plan.pins);
   const means = nextCredentials[strategy];
 
   /** The key that was generated on the node, and its CSR. */
@@ -167,7 +170,7 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
     'approve-csr': {
       async run(step) {
         // This strategy has no restart, which would have recorded the earlier CSRs.
-        if (strategy === 'R0') {
+        if (strategy === 'approvePendingCsr') {
           const options = { ...fewerRetries, note: "find the running kubelet's CSR" };
           const pending = await step.activities.noteWaitingRequest({ cluster, node, csr: pins.csr }, options);
           earlierCsrs = pending.before;

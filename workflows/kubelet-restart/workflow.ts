@@ -1,3 +1,4 @@
+import { ifDefined } from '../../domain/if-defined.ts';
 import { runRefOf } from '../../domain/run/activities.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { type Hangs, hangsIn } from '../../domain/runbooks/kubelet-restart/observation.ts';
@@ -14,7 +15,7 @@ export function KubeletRestart(input: RecoveryInput): Promise<RecoveryResult> {
   // A hang takes two probes, ten seconds apart, to establish. After that, one fresh probe confirms it.
   let hangs: Hangs = {};
   const examine = async ({ cluster, node }: RecoveryRequest) => {
-    const earlier = { cluster, ...(node !== undefined && { node }), hangs };
+    const earlier = { cluster, ...ifDefined({ node }), hangs };
     const details = await observeDetails(kubeletRestart, earlier);
     hangs = hangsIn(details.closer);
     return details;

@@ -10,6 +10,7 @@ import {
   WorkflowIdReusePolicy,
   workflowInfo,
 } from '@temporalio/workflow';
+import { ifDefined } from '../../domain/if-defined.ts';
 import {
   type ActiveTargetName,
   type Override,
@@ -74,7 +75,7 @@ async function openWatchdog(
   const giveUpAt = Date.now() + waitMs;
   for (;;) {
     const deadline = new Date(Date.now() + holdMs).toISOString();
-    const terms = { cluster, target, owner, deadline, ...(lookAgainMs === undefined ? {} : { lookAgainMs }) };
+    const terms = { cluster, target, owner, deadline, ...ifDefined({ lookAgainMs }) };
     try {
       const watchdog = await startChild<typeof OverrideLease>('OverrideLease', {
         workflowId: watchdogId(cluster),

@@ -1,5 +1,6 @@
 import { condition, continueAsNew, setCurrentDetails, setHandler, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
+import { ifDefined } from '../../domain/if-defined.ts';
 import { plain } from '../../domain/pages/markdown.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import type { FollowUpStatus } from '../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
@@ -80,7 +81,7 @@ async function checkNode({ cluster, node, first }: FollowUpState): Promise<Follo
       [{ cluster }],
     );
     return await decisions.judgeDebt.executeWithOptions(labelled('Determine the required follow-up'), [
-      { observation, node, ...(first === undefined ? {} : { first }) },
+      { observation, node, ...ifDefined({ first }) },
     ]);
   } catch (error) {
     return { state: 'waiting', because: describeFailure(error).message };

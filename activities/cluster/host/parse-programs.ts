@@ -10,6 +10,7 @@ import {
   type LoggedError,
   type Programs,
 } from '../../../domain/cluster/host/programs.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { redact, verbatim } from '../../common/redact.ts';
 import {
   epochMs,
@@ -185,7 +186,7 @@ export function parseHostUnit(values: Values, key: string, name: string, nowMs: 
   if (!last) return unit;
   const error = exitErrorIn(linesOfRun(journal.slice(0, journal.indexOf(last))));
   const lastExit = redact(failedExit.exec(last.text)?.[1] ?? '', 40);
-  return { ...unit, lastExit, ...(error === undefined ? {} : { error }) };
+  return { ...unit, lastExit, ...ifDefined({ error }) };
 }
 
 /** The lines since the previous exit. systemd's own lines matter only if it could not execute the program. */

@@ -1,4 +1,5 @@
 import type { ObservationCost } from '../../../domain/cluster/cost.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { raised } from '../../../lib/time-limits.ts';
 
 export interface BudgetLimits {
@@ -54,7 +55,7 @@ export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes:
       apiCalls,
       bytes,
       milliseconds: Math.round(performance.now() - startedAt),
-      ...(cutShort === undefined ? {} : { cutShort }),
+      ...ifDefined({ cutShort }),
     }),
   };
 }

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { parse } from 'yaml';
 import type { OwnToken } from '../../../domain/cluster/own-token.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { decodeTextFile } from '../../../domain/text-file.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
@@ -73,7 +74,7 @@ export function readJwt(jwt: string): EmbeddedToken | undefined {
       account: account.replace(':', '/'),
       from: new Date(claims.iat * 1000).toISOString(),
       until: new Date(claims.exp * 1000).toISOString(),
-      ...(bound === undefined ? {} : { boundTo: bound }),
+      ...ifDefined({ boundTo: bound }),
     };
   } catch {
     return undefined;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { raised } from '../../../lib/time-limits.ts';
 import { redact } from '../../common/redact.ts';
 import { lastLine, runBounded } from '../bounded-command.ts';
@@ -63,7 +64,7 @@ export async function fetchHostKey(
     HashKnownHosts: 'no',
     HostKeyAlias: name,
     HostName: address,
-    ...(port !== undefined && { Port: port }),
+    ...ifDefined({ Port: port }),
     GlobalKnownHostsFile: '/dev/null',
     CheckHostIP: 'no',
     PreferredAuthentications: 'none',

@@ -19,13 +19,16 @@ import {
   assessFollowUp,
   type WatchedCertificate,
 } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
-import type { KubeletStrategy } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import {
+  type StrategyCode,
+  strategyOf,
+} from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { digestOf } from './digest.ts';
 
 interface RestartCheck {
   observation: Observation;
   node: string;
-  rung?: KubeletStrategy;
+  rung?: StrategyCode;
   failedMasters?: string[] | undefined;
   /** Set when checking before a temporary cluster-admin grant rather than before a restart. */
   lending?: boolean;
@@ -63,8 +66,8 @@ export function createDecideActivities() {
     async objectToRestart({ observation, node, rung, lending, failedMasters }: RestartCheck): Recheck {
       const because =
         lending && rung !== undefined
-          ? checkBeforeBreakGlass(observation, node, rung, failedMasters)
-          : checkBeforeRestart(observation, node, rung, failedMasters);
+          ? checkBeforeBreakGlass(observation, node, strategyOf({ rung }), failedMasters)
+          : checkBeforeRestart(observation, node, strategyOf({ rung }), failedMasters);
       if (because === undefined) return {};
       return { because, ...(isAnotherStarting(observation, node) ? { passes: true } : {}) };
     },

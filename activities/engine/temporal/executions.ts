@@ -1,6 +1,7 @@
 import { getClient } from '@temporalio/activity';
 import type { WorkflowExecutionDescription, WorkflowExecutionInfo } from '@temporalio/client';
 import { WorkflowNotFoundError } from '@temporalio/common';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { nodeRunId } from '../../../domain/run/run.ts';
 
 /**
@@ -29,7 +30,7 @@ export async function describeRun(
 /** All runs of a workflow, newest first. Temporal's visibility store may lag by a second. */
 export function listRuns(workflowId: string, pageSize?: number): AsyncIterable<WorkflowExecutionInfo> {
   const query = `WorkflowId = '${workflowId.replaceAll("'", "''")}'`;
-  return getClient().workflow.list({ query, ...(pageSize !== undefined && { pageSize }) });
+  return getClient().workflow.list({ query, ...ifDefined({ pageSize }) });
 }
 
 /** The ID that identifies a recovery on nodes and in objects, derived from the first run in its chain. */

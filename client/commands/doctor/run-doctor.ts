@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import type { Check } from '../../../domain/check.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway, RunningWorker } from '../../gateway.ts';
@@ -60,7 +61,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   // Give machine-readable output a stable order.
   groups.sort((one, other) => order.indexOf(one.title) - order.indexOf(other.title));
   const all = groups.flatMap(({ cluster, checks }) =>
-    checks.map((check) => ({ ...(cluster === undefined ? {} : { cluster }), ...check })),
+    checks.map((check) => ({ ...ifDefined({ cluster }), ...check })),
   );
   const ready = all.every(({ state }) => state !== 'wrong');
   await printResult(context, {

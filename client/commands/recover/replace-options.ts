@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { type ReplaceChoices, validateReplaceChoices } from '../../../domain/run/choices/replace.ts';
 import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
@@ -39,8 +40,7 @@ export function addReplaceOptions(command: CprCommand): CprCommand {
 /** Returns undefined without `--replace`. */
 export function replacementOf({ replace: node, with: host, hostKey }: ReplaceOptions) {
   const replace: ReplaceChoices = {
-    ...(host !== undefined && { with: host }),
-    ...(hostKey !== undefined && { hostKey }),
+    ...ifDefined({ with: host, hostKey }),
   };
   const [first] = Object.keys(replace);
   if (node === undefined && first === undefined) return undefined;

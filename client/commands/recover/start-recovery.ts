@@ -42,7 +42,7 @@ export async function startRecovery(
   const { replace: replaced, ...common } = options;
   // The inventory lists only masters. The run itself checks whether a worker node exists.
   const errorSuffix = named ? '' : ', and no worker node with that name is known to need recovery';
-  if (!runbookNamed(runbook)?.includesWorkers)
+  if (runbookNamed(runbook)?.scope !== 'node')
     await requireKnown(context, cluster, replaced ?? options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (chosen) await requireNoneOpen(gateway, cluster);

@@ -1,6 +1,7 @@
 import { hasTimedOut } from '../../../domain/cluster/cost.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { formatDuration } from '../../../domain/text.ts';
@@ -128,5 +129,5 @@ function diagnosedRepair(diagnosis: HealthCheckResult, named: string | undefined
     finding.node,
     blamed ?? [finding.code, finding.misconfiguration],
   ]);
-  return { runbook: runbook.name, fault, ...(blamed && { blamed }), ...(node !== undefined && { node }) };
+  return { runbook: runbook.name, fault, ...(blamed && { blamed }), ...ifDefined({ node }) };
 }

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { shortListOf } from '../../../domain/text.ts';
 import type { Inventory } from '../../../worker/config/inventory.ts';
 import { listenAddress } from '../../../worker/config/schema/site-schema.ts';
@@ -32,7 +33,7 @@ export async function runServe(context: Context, { listen }: { listen?: string }
     });
   const log = createLogger();
   const server = await startServer({
-    triggers: { ...triggers, ...(listen === undefined ? {} : { listen }) },
+    triggers: { ...triggers, ...ifDefined({ listen }) },
     apis: [healthApi(), ...apis, ...(await pageApi(inventory, log))],
     clusters,
     connect: () => context.connect(),

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { shownRecipient } from '../../../domain/backups/record.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { listOf, progressOf } from '../../../domain/text.ts';
 import type { RealCluster } from '../../../worker/config/inventory.ts';
 import { asPrefix, bucketName } from '../../../worker/config/schema/storage-schema.ts';
@@ -113,7 +114,7 @@ export function bucketAt(
   return {
     bucket,
     prefix: asPrefix(path.join('/')),
-    ...(endpoint !== undefined && { endpoint }),
+    ...ifDefined({ endpoint }),
     ...(region && { region }),
   };
 }

@@ -3,6 +3,7 @@ import { isFixedBy } from '../../../domain/diagnosis/causes/causes.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterStatus } from './cluster.ts';
@@ -60,7 +61,7 @@ function currentHealth(look: HealthCheckResult): Health {
   return {
     health: severityOf(look),
     headline: causeHeadline(look),
-    ...(since === undefined ? {} : { since }),
+    ...ifDefined({ since }),
     ...(outage && { outage }),
   };
 }

@@ -16,6 +16,7 @@ import {
 } from '../../../domain/cluster/host/programs.ts';
 import type { MasterObservation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Collected } from '../read/collect.ts';
 import { type ContainerLog, exitErrorOf, lastLineMs } from '../read/logs/container-logs.ts';
 import { type KubeletLog, timeNear } from '../read/logs/kubelet-log.ts';
@@ -140,6 +141,6 @@ function exitOf({ state, lastState }: ContainerStatus, log: ContainerLog | undef
     code: integerOf(exitCode),
     reason: redact(reason, 40),
     at: timeOf(finishedAt),
-    ...(error !== undefined && { error }),
+    ...ifDefined({ error }),
   };
 }

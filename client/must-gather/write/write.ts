@@ -7,6 +7,7 @@ import { stringify } from 'yaml';
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdAlarm, MemberView } from '../../../domain/cluster/etcd/member.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { type GatheredObservation, observationFile } from '../gathered-observation.ts';
 import { objectFiles } from './objects.ts';
 import { namespacedFiles } from './pods.ts';
@@ -93,7 +94,7 @@ function etcdFiles({ observation, etcd }: GatheredObservation): [path: string, t
         leader: number(leader),
         dbSize: dbSizeBytes,
         dbSizeInUse: dbInUseBytes,
-        ...(dbQuotaBytes === undefined ? {} : { dbSizeQuota: dbQuotaBytes }),
+        ...ifDefined({ dbSizeQuota: dbQuotaBytes }),
         ...(learner ? { isLearner: true } : {}),
       };
       return [{ Endpoint: urlOf(self.memberId), Status }];

@@ -5,6 +5,7 @@ import type { Cluster } from '@kubernetes/client-node';
 import { createBudget } from '../../../activities/connections/api/budget.ts';
 import { loadKubeconfig } from '../../../activities/connections/api/kubeconfig.ts';
 import { connectKubernetes, type Kubernetes } from '../../../activities/connections/api/kubernetes.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { exists } from '../../../lib/files.ts';
 import { setupFailed, setupRefused } from '../error.ts';
 
@@ -39,7 +40,7 @@ export async function connectAsAdmin(options: AdminOptions): Promise<Admin> {
   const endpoint = await endpointOf(cluster, kubeconfig);
   const api = await connectKubernetes({
     kubeconfig,
-    ...(context === undefined ? {} : { context }),
+    ...ifDefined({ context }),
     budget: createBudget(),
     signal,
     timeoutMs: CALL_TIMEOUT_MS,
@@ -109,8 +110,7 @@ async function endpointOf(cluster: Cluster, kubeconfig: string): Promise<Endpoin
   return {
     server: server.replace(/\/+$/, ''),
     authorities: await readCaBundle(cluster, kubeconfig),
-    ...(tlsServerName === undefined ? {} : { tlsServerName }),
-    ...(proxyUrl === undefined ? {} : { proxyUrl }),
+    ...ifDefined({ tlsServerName, proxyUrl }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { setupRefused } from '../error.ts';
 
 /** User-supplied SSH settings for the masters. Undefined values use the `ssh` defaults. */
@@ -37,7 +38,7 @@ export function settingsIn(text: string): SshSettings {
   if (!isOwnSshConfig(text)) return {};
   const identity = /^ {2}IdentityFile "(.*)"$/m.exec(text)?.[1]?.replaceAll('%%', '%');
   const jump = /^ {2}ProxyJump (.*)$/m.exec(text)?.[1];
-  return { ...(identity === undefined ? {} : { identity }), ...(jump === undefined ? {} : { jump }) };
+  return { ...ifDefined({ identity, jump }) };
 }
 
 /** Parses the jump hosts, nearest first. */

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Bucket } from '../../../activities/connections/storage/object-store.ts';
 import { fieldsOf } from '../../../domain/approvals/input.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { PlatformName } from '../../../domain/platform/platform.ts';
 import { valueAt } from '../../../worker/config/defaults.ts';
 import { deleteIn, setIn, type Value } from '../../../worker/config/edit-yaml.ts';
@@ -91,7 +92,7 @@ function nestedEntry({
 }: Entry) {
   const addresses = Object.entries(masters).map(([name, address]) => {
     const apiPort = apiPorts[name];
-    return [name, { address, ...(apiPort !== undefined && { apiPort }) }] as const;
+    return [name, { address, ...ifDefined({ apiPort }) }] as const;
   });
   return {
     ...(platform && { platform }),

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ScheduleDescription, ScheduleHandle, ScheduleOptions } from '@temporalio/client';
 import { backupScheduleId } from '../../../domain/backups/backup.ts';
 import { nameOf } from '../../../domain/diagnosis/finding.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { poll } from '../../../lib/wait.ts';
 import { readCheckResult } from '../../../worker/temporal/scheduled-checks.ts';
 import {
@@ -107,7 +108,7 @@ async function lastResult(
   return {
     findings: findings.map(nameOf),
     ...(recovery ? { recovery: recovery.sentence } : {}),
-    ...(notProposed === undefined ? {} : { notProposed }),
+    ...ifDefined({ notProposed }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { OutcomeStatus } from '../../../domain/run/run.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { failureFrom } from '../../failure.ts';
@@ -60,7 +61,7 @@ export async function openRecovery(gateway: Gateway, run: RunRef): Promise<Recov
 
 function recoveryOf({ place }: Gateway, run: RunRef): Recovery {
   const page = runPage(place, run);
-  return { cluster: run.cluster, run: run.workflowId, ...(page !== undefined && { page }) };
+  return { cluster: run.cluster, run: run.workflowId, ...ifDefined({ page }) };
 }
 
 /** Advice for an outcome that was not a decision about this request. */

@@ -1,3 +1,4 @@
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { phases } from '../../../domain/pages/run-summary.ts';
 import { headingOf } from '../../../domain/pages/summaries.ts';
 import type { RecoveryRequest, RunState } from '../../../domain/run/run.ts';
@@ -90,8 +91,7 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
     cluster,
     requester: call.caller,
     origin: 'trigger',
-    ...(node === undefined ? {} : { node }),
-    ...(reason === undefined ? {} : { reason }),
+    ...ifDefined({ node, reason }),
   };
   const { runbook, unrepairable } = await chooseRunbook(gateway, cluster, parsed.data);
   const { started, ...run } = await gateway.startRecovery(
@@ -174,7 +174,7 @@ function summarizeRecovery({ place }: Gateway, run: RunSummary, base: string): R
     startedAt: startedAt.toISOString(),
     ...(closedAt && { endedAt: closedAt.toISOString() }),
     address: `${base}/v1/clusters/${cluster}/recoveries/${runId}`,
-    ...(page !== undefined && { page }),
+    ...ifDefined({ page }),
   };
 }
 

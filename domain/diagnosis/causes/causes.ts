@@ -1,3 +1,4 @@
+import { ifDefined } from '../../if-defined.ts';
 import { type Finding, findings, headlineOf } from '../finding.ts';
 import { possibleCausesOf, possibleCausesOnMastersOf } from './possible-causes.ts';
 
@@ -43,7 +44,7 @@ function withCause(finding: Finding, found: Finding[]): Finding {
     ...finding,
     // The headline depends on the original severity, so compute it before the downgrade.
     ...(severity === 'info' ? { severity, headline: headlineOf(finding) } : {}),
-    cause: { code, ...(node === undefined ? {} : { node }) },
+    cause: { code, ...ifDefined({ node }) },
   };
 }
 

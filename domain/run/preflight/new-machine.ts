@@ -12,16 +12,16 @@ import { type PreflightFailure, preflightFailure, type Refusal } from '../refusa
 
 export const newMachineRefusals = {
   MachineNotBlank: {
-    handOver:
+    nextStep:
       'Check that you named the right machine. Only if nothing on it is needed, run `sudo kubeadm reset` there, empty its etcd data directory, and try again.',
   },
   VersionMismatch: {
-    handOver: 'Install kubeadm and the kubelet of that version on the machine, then try again.',
+    nextStep: 'Install kubeadm and the kubelet of that version on the machine, then try again.',
   },
   ImageMissing: {
-    handOver: 'Give the machine access to the registry, or import the images. Then try again.',
+    nextStep: 'Give the machine access to the registry, or import the images. Then try again.',
   },
-  MachineNotPrepared: { handOver: 'Correct that on the machine, then try again.', reobserve: 'was-shown' },
+  MachineNotPrepared: { nextStep: 'Correct that on the machine, then try again.', reobserve: 'was-shown' },
 } satisfies Record<string, Refusal>;
 
 type Failure = PreflightFailure<keyof typeof newMachineRefusals>;

@@ -20,14 +20,14 @@ import type {
 export const scriptedRefusals = {
   ...commonRefusals,
   RunbookUnavailable: {
-    handOver: 'Correct the runbook or `runbooks` in the inventory, then restart the worker.',
+    nextStep: 'Correct the runbook or `runbooks` in the inventory, then restart the worker.',
   },
   RunbookNotApplicable: {
-    handOver: 'This runbook needs one of its `platforms`, and SSH access to the masters.',
+    nextStep: 'This runbook needs one of its `platforms`, and SSH access to the masters.',
   },
-  NoNodeSelected: { handOver: 'No action needed.' },
+  NoNodeSelected: { nextStep: 'No action needed.' },
   PreflightCheckFailed: {
-    handOver: 'Fix what the check reports, then try again.',
+    nextStep: 'Fix what the check reports, then try again.',
     reobserve: 'was-shown',
   },
 } satisfies Record<string, Refusal>;

@@ -28,9 +28,9 @@ export interface RepairActivities {
 
 const refusals = {
   ...scriptedRefusals,
-  UnknownDifference: { handOver: 'Run `cpr diagnose -o wide` for the differences and their IDs.' },
+  UnknownDifference: { nextStep: 'Run `cpr diagnose -o wide` for the differences and their IDs.' },
   RepairDidNotHelp: {
-    handOver:
+    nextStep:
       'Run `cpr diagnose -o wide` for the current error and the other differences, and choose among them with --keep or --revert. If a configuration manager controls the files, correct them there.',
   },
 } satisfies Record<string, Refusal>;
@@ -77,9 +77,11 @@ export function outageRunbook(definition: ScriptedDefinition): ScriptedRunbook {
     definition,
     refusals,
     preflight: [],
-    // No upgrade can go on without the repair.
-    yieldsToUpgrade: () => false,
-    ignoresManifests: true,
+    installation: {
+      // No upgrade can go on without the repair.
+      yieldsToUpgrade: () => false,
+      ignoresManifests: true,
+    },
     decide(input) {
       if (!input.policy.usesPods) return decideWithChoices(definition, input);
       const because = `${input.request.cluster} is reached through pods, which need the kubelet that ${name} restarts`;

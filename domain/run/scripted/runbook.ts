@@ -39,7 +39,7 @@ export function scriptedRunbook(name: string): ScriptedRunbook {
     healthyRefusal: 'NoNodeSelected',
     preflight: [checkApiReachable],
     decide: () => refuse('RunbookUnavailable', `${name} is not loaded`, []),
-    yieldsToUpgrade: () => true,
+    installation: { yieldsToUpgrade: () => true },
     steps: customSteps,
     summary: ({ pins: { summary }, proof }) => ({
       ...summary,

@@ -2,16 +2,16 @@ import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals
 
 export const cleanupRefusals = {
   ...commonRefusals,
-  NothingLeft: { handOver: 'Nothing to do here.' },
+  NothingLeft: { nextStep: 'Nothing to do here.' },
   LeaseForeign: {
-    handOver:
+    nextStep:
       'Find out who changed the setting, then manually revert the override recorded in the annotation. `cpr explain lease` shows how.',
   },
   RecoveryNeededFirst: {
-    handOver: 'Run `cpr recover` first; any remaining leftovers are cleaned up afterwards.',
+    nextStep: 'Run `cpr recover` first; any remaining leftovers are cleaned up afterwards.',
   },
-  RunStillOpen: { handOver: 'Wait for that run to finish, or abort it. `cpr status` shows it.' },
-  SeveralNodesWithLeftovers: { handOver: 'Select one node with `--node`; the others are cleaned up next.' },
+  RunStillOpen: { nextStep: 'Wait for that run to finish, or abort it. `cpr status` shows it.' },
+  SeveralNodesWithLeftovers: { nextStep: 'Select one node with `--node`; the others are cleaned up next.' },
 } satisfies Record<string, Refusal>;
 
 export const { refuse, refuseFor } = createRefusers(cleanupRefusals);

@@ -10,7 +10,7 @@ import { cleanupSteps } from './steps.ts';
  */
 export const cleanup = defineRunbook({
   name: 'Cleanup',
-  ignoresManifests: true,
+  installation: { ignoresManifests: true },
   command: 'clean',
   title: 'Clean up after a terminated run',
   purpose: 'removes the leftovers of an earlier run',
@@ -38,10 +38,12 @@ export const cleanup = defineRunbook({
         ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
         : `Leftovers from terminated runs on ${target} are cleaned up; only their backups remain.`,
   }),
-  healthCheckInput: (input, { leaseWatched }) => ({
-    ...input,
-    leaseWatched,
-    open: [],
-  }),
-  oneAfterAnother: true,
+  proposal: {
+    healthCheckInput: (input, { leaseWatched }) => ({
+      ...input,
+      leaseWatched,
+      open: [],
+    }),
+  },
+  scope: 'cluster',
 });

@@ -13,9 +13,9 @@ export const controlPlaneCertificates = defineRunbook({
   healthyRefusal: 'CertificatesValid',
   detailActivity: 'inspectCertificates',
   decide: decideRenewal,
-  yieldsToUpgrade: canWaitForUpgrade,
+  installation: { yieldsToUpgrade: canWaitForUpgrade },
   steps: renewalSteps,
   summary: summaryOfRenewal,
   achieved: resultOfRenewal,
-  oneAfterAnother: true,
+  scope: 'cluster',
 });

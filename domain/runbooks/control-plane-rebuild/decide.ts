@@ -23,14 +23,14 @@ export const rebuildRefusals = {
   ...commonRefusals,
   ...newMachineRefusals,
   MachineNotBlank: {
-    handOver: `If it is a master of this cluster, remove \`--from\` to repair it. ${newMachineRefusals.MachineNotBlank.handOver}`,
+    nextStep: `If it is a master of this cluster, remove \`--from\` to repair it. ${newMachineRefusals.MachineNotBlank.nextStep}`,
   },
-  NoBackupGiven: { handOver: 'Run `cpr rescue HOST --from BACKUP --backup-key FILE`.' },
+  NoBackupGiven: { nextStep: 'Run `cpr rescue HOST --from BACKUP --backup-key FILE`.' },
   BackupCannotRebuild: {
-    handOver: 'Restore it manually, and issue the certificates with your own CA: see `cpr explain backups`.',
+    nextStep: 'Restore it manually, and issue the certificates with your own CA: see `cpr explain backups`.',
   },
   OldControlPlaneResponds: {
-    handOver:
+    nextStep:
       'A rebuild would create a second cluster. Run `cpr rescue` on an old master instead, whose data is newer than the backup. To rebuild anyway, power off every old master first.',
   },
 } satisfies Record<string, Refusal>;

@@ -9,82 +9,82 @@ export const quorumRefusals = {
   UnknownNode: commonRefusals.UnknownNode,
   TopologyNotSupported: etcdRefusals.TopologyNotSupported,
   MembersNotInInventory: {
-    handOver:
+    nextStep:
       'Add every master to clusters.yaml, including those that are gone, and restart the worker. Then start again, with `--off <master>` for each one that is powered off.',
   },
   EtcdHasQuorum: {
-    handOver:
+    nextStep:
       'Do not restore. Run `cpr diagnose` to find other problems. For a single unhealthy member, use EtcdRecovery.',
     onSingleMaster: 'Do not restore. Run `cpr diagnose` to find other problems.',
   },
   QuorumElsewhere: {
-    handOver:
+    nextStep:
       'Do not restore. Fix the network between the masters; the partitioned member then catches up automatically.',
     onSingleMaster:
       'Do not restore. Check SSH access to the master, and that clusters.yaml is complete and has the right address.',
     reobserve: 'always',
   },
   MastersSilent: {
-    handOver:
+    nextStep:
       'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires signed approvals.',
     onSingleMaster: 'Restore SSH access to the master, then start again.',
     reobserve: 'was-seen',
   },
   SignaturesNeeded: {
-    handOver:
+    nextStep:
       'Set "approvals: signed" and "approvers" in clusters.yaml and restart the worker, or bring one of these masters back.',
   },
   MasterUnfit: {
-    handOver:
+    nextStep:
       'Fix that first: quorum may then return without data loss. Power off any master that cannot be fixed. Then start again.',
     onSingleMaster: 'Fix that first: etcd may then start without data loss. If it does not, start again.',
     reobserve: 'was-seen',
   },
   NothingNeedsLosing: {
-    handOver:
+    nextStep:
       'Get these members connected: check port 2380 between their masters, and check etcd with `crictl logs`. If a member can never start, exclude it with `--set-back <master>`.',
     onSingleMaster: 'Do not restore. Find out why etcd is not running with `crictl logs` on the master.',
   },
   DataMayBeSetBack: {
-    handOver:
+    nextStep:
       'Was the disk or machine restored, or the directory copied back? Start again with `--intact <master>` for each master where you know it was not, and `--set-back <master>` for the others.',
     onSingleMaster:
       'Was the disk or machine restored, or the directory copied back? If this is the data that you want, start again with `--intact <master>`.',
   },
   DataNotComparable: {
-    handOver:
+    nextStep:
       'If most members have their data, use `--way as-they-are`. Otherwise, compare their Raft terms and indexes yourself, and choose the source with `--way` and `--node`, or with `--snapshot`.',
     onSingleMaster:
       'If the data directory is intact, use `--way as-they-are`. Otherwise, choose the source with `--way` and `--node`, or with `--snapshot`.',
   },
   EtcdToolMissing: etcdRefusals.EtcdToolMissing,
   TwoPasts: {
-    handOver:
+    nextStep:
       'The cluster was restored before. Find out which cluster has the writes that matter, move /var/lib/etcd/member of the other cluster to /root, and start again.',
   },
   BackupsUnreadable: {
     reobserve: 'always',
-    handOver:
+    nextStep:
       'Run `cpr snapshots list <cluster>` to check the backups. To plan from the data on the masters without them, pass `--way`.',
   },
   SnapshotEncrypted: {
-    handOver:
+    nextStep:
       'The worker has no key to decrypt the copy. Run `cpr snapshots restore <cluster> --identity <file>`, which decrypts it on your machine, sends it to a master and plans again. To use older data instead, pass `--way`.',
   },
   EncryptionKeyMissing: {
-    handOver:
+    nextStep:
       'The API servers would be unable to read the Secrets in this data. Choose a newer backup with `--snapshot <path>`, or bring back the keys: on OpenShift, use cluster-restore.sh with this backup’s static_kuberesources archive; on kubeadm, add them to the EncryptionConfiguration on every master.',
   },
   ReleaseMismatch: {
-    handOver:
+    nextStep:
       'OpenShift requires a backup from the same z-stream release, and kubeadm one from the same or the previous minor version. Choose one with `--snapshot <path>`. If there is none, contact your vendor’s support.',
   },
   SourceMayBeCorrupt: {
-    handOver:
+    nextStep:
       'Search etcd’s logs for "hash" to find the member whose data differed. Then choose a source that you trust, with `--way` and `--node`, or with `--snapshot`.',
   },
   NothingToRestore: {
-    handOver:
+    nextStep:
       'Copy a snapshot from your backups to a master and start again with `--snapshot <path>`, or choose a source that the evidence lists. Without a snapshot, copy an older `member` directory, such as from a disk image, into /var/lib/etcd-backup. Do not delete the damaged files.',
   },
 } satisfies Record<string, Refusal>;

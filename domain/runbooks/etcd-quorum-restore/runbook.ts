@@ -19,21 +19,23 @@ export const etcdQuorumRestore = defineRunbook({
   refusals: quorumRefusals,
   healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
-  needsLocalEtcd: true,
+  installation: { needsLocalEtcd: true },
   steps: quorumSteps,
   detailActivity: 'surveyEtcd',
-  healthCheckInput: ({ closer, ...input }, { etcd, etcdPolicy }) => ({
-    ...input,
-    observation: closer,
-    // The run that the health check starts observes the loss twice.
-    etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
-    recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
-  }),
-  explainsRefusal: ({ findings }) => mayHaveLostQuorum(findings),
+  proposal: {
+    healthCheckInput: ({ closer, ...input }, { etcd, etcdPolicy }) => ({
+      ...input,
+      observation: closer,
+      // The run that the health check starts observes the loss twice.
+      etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
+      recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
+    }),
+    explainsRefusal: ({ findings }) => mayHaveLostQuorum(findings),
+  },
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
   // Applies to the whole cluster.
-  oneAfterAnother: true,
+  scope: 'cluster',
 });
 
 /** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */

@@ -28,11 +28,10 @@ export const etcdRecovery = defineRunbook({
   refusals: etcdRefusals,
   healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,
-  needsLocalEtcd: true,
-  yieldsToUpgrade: () => true,
+  installation: { needsLocalEtcd: true, yieldsToUpgrade: () => true },
   steps: etcdSteps,
   advice: {
-    MachineNotFollowing: `${etcdRefusals.MachineNeverFollowed.handOver} Then retry.`,
+    MachineNotFollowing: `${etcdRefusals.MachineNeverFollowed.nextStep} Then retry.`,
     LeaseForeign:
       'The override was set outside this run. Find out who set it, have it removed, then retry. `cpr explain lease` shows how to read the object.',
     MembershipUnclear:
@@ -46,15 +45,17 @@ export const etcdRecovery = defineRunbook({
       owed: { what: `A member on ${listOf(deferred)}`, keptBy: 'the health check' },
     }),
   }),
-  healthCheckInput: (input, { etcd, etcdPolicy }) => ({
-    ...input,
-    observation: etcd,
-    policy: etcdPolicy,
-  }),
-  explainsRefusal: ({ findings, etcd }) =>
-    findings
-      .filter(isCause)
-      .some(({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy')),
-  // No member is changed while a temporary override has not been reverted.
-  blockedBy: ['OverrideLeaseLeft'],
+  proposal: {
+    healthCheckInput: (input, { etcd, etcdPolicy }) => ({
+      ...input,
+      observation: etcd,
+      policy: etcdPolicy,
+    }),
+    explainsRefusal: ({ findings, etcd }) =>
+      findings
+        .filter(isCause)
+        .some(({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy')),
+    // No member is changed while a temporary override has not been reverted.
+    blockedBy: ['OverrideLeaseLeft'],
+  },
 });

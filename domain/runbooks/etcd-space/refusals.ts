@@ -6,11 +6,11 @@ export const spaceRefusals = {
   EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
   ApiUnreachable: commonRefusals.ApiUnreachable,
   EtcdHasRoom: {
-    handOver: 'No action needed: etcd accepts writes. `cpr diagnose` warns when etcd is almost full.',
+    nextStep: 'No action needed: etcd accepts writes. `cpr diagnose` warns when etcd is almost full.',
   },
   EtcdDataCorrupt: etcdRefusals.EtcdDataCorrupt,
   EtcdMemberSilent: {
-    handOver: 'Restore the quorum first. `cpr diagnose` shows why etcd is not running there.',
+    nextStep: 'Restore the quorum first. `cpr diagnose` shows why etcd is not running there.',
     reobserve: 'always',
   },
   SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,
@@ -18,11 +18,11 @@ export const spaceRefusals = {
   LearnerInTheWay: etcdRefusals.LearnerInTheWay,
   EtcdToolMissing: etcdRefusals.EtcdToolMissing,
   NoRoomToDefragment: {
-    handOver:
+    nextStep:
       'Free space on the etcd data disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',
   },
   NoRoomForSnapshot: {
-    handOver: 'Free space for a snapshot under /var/lib on one of the masters, then start again.',
+    nextStep: 'Free space for a snapshot under /var/lib on one of the masters, then start again.',
   },
 } satisfies Record<string, Refusal>;
 

@@ -18,8 +18,7 @@ export const etcdSpace = defineRunbook({
   healthyRefusal: 'EtcdHasRoom',
   preflight: [checkApiReachable],
   decide: decideEtcdSpace,
-  needsLocalEtcd: true,
-  yieldsToUpgrade: () => true,
+  installation: { needsLocalEtcd: true, yieldsToUpgrade: () => true },
   steps: spaceSteps,
   detailActivity: 'measureEtcdSpace',
   summary: ({ pins }) => ({
@@ -37,5 +36,5 @@ export const etcdSpace = defineRunbook({
     sentence: `etcd in ${cluster} accepts writes again. This run did not delete any objects.`,
   }),
   // Applies to the whole cluster, regardless of the requested node.
-  oneAfterAnother: true,
+  scope: 'cluster',
 });

@@ -12,7 +12,7 @@ import { type KubeletStrategy, nextCredentials } from './strategies/strategy.ts'
 export function checkBeforeRestart(
   observation: Observation,
   node: string,
-  strategy: KubeletStrategy = 'R2b',
+  strategy: KubeletStrategy = 'newBootstrapToken',
   failedMasters?: string[],
 ): string | undefined {
   const target = findInspectedMaster(observation, node);
@@ -41,8 +41,9 @@ export function checkBeforeBreakGlass(
   const { standing, sentence } = classify(target, observation);
   if (standing !== 'lost') return `cluster-admin is no longer needed: ${sentence}`;
   const signer = valueOf(observation.signer);
-  if (strategy === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
-  if (strategy === 'R4b' && signer?.alive)
+  if (strategy === 'adminKubeconfig' && !signer)
+    return 'could not determine whether the certificate signer is running';
+  if (strategy === 'adminKubeconfig' && signer?.alive)
     return 'the certificate signer is running again, so the kubelet does not need to run as cluster-admin';
   return checkBeforeRestart(observation, node, strategy, failedMasters);
 }

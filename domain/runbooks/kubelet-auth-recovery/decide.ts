@@ -1,5 +1,5 @@
 import { lacksDurableBootstrap } from '../../cluster/kubelet/bootstrap.ts';
-import { type Classification, kubeletClassNames } from '../../cluster/kubelet/classification/classes.ts';
+import { type Classification, kubeletClasses } from '../../cluster/kubelet/classification/classes.ts';
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import { bootstrapPath, kubeconfigPath, removableAdminFiles } from '../../cluster/kubelet/names.ts';
@@ -84,16 +84,16 @@ function evaluateTarget(
   const failure = firstPreflightFailure(situation, [checkOtherMasters, checkCsrsReadable, checkRemediators]);
   if (failure) return waitForStart(situation, failure) ?? refuseFor(failure);
 
-  if (seen.class === 'C2' && isBeingIssued(decision))
+  if (seen.class === 'csrNotIssued' && isBeingIssued(decision))
     return wait('CsrBeingIssued', seen.sentence, seen.evidence);
   return evaluateStrategy({ ...situation, seen, kubelet: valueOf(target.kubelet)!, request }, decision);
 }
 
 function evaluateStrategy(input: StrategyInput, decision: KubeletDecision): Decision<KubeletPlan> {
   const { seen } = input;
-  const { rung, failures, evidence: passedOver } = chooseStrategy(input);
+  const { strategy, failures, evidence: passedOver } = chooseStrategy(input);
   const evidence = [...seen.evidence, ...passedOver];
-  if (rung === undefined) {
+  if (strategy === undefined) {
     const useful = mostUsefulReason(failures);
     if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence]);
     return refuse(
@@ -104,7 +104,7 @@ function evaluateStrategy(input: StrategyInput, decision: KubeletDecision): Deci
   }
   const late = firstPreflightFailure(input, [checkEtcdData, checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
-  const plan = adminRefusal(input) ?? planFor(input, rung, decision);
+  const plan = adminRefusal(input) ?? planFor(input, strategy, decision);
   return 'kind' in plan ? plan : propose(plan, evidence);
 }
 
@@ -171,7 +171,9 @@ function bootstrapSecretRefusal(
   // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
   const bootstrapHasAdmin = input.kubelet.adminCredentials.includes(bootstrapPath);
   const mayDefer =
-    (strategy === 'R1' || strategy === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
+    (strategy === 'relinkCertificate' || strategy === 'manualCsr') &&
+    source === kubeconfigPath &&
+    !bootstrapHasAdmin;
   const failure = checkBootstrapSecret(input);
   // If the secret was only unreadable, the run rechecks instead of leaving the node without the file.
   return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete') ? refuseFor(failure) : undefined;
@@ -190,7 +192,7 @@ function planRationale(input: StrategyInput, strategy: KubeletStrategy): string 
 
 /** The plan summary strips this suffix by pattern; keep the two in sync. */
 function withFaultClass({ seen: { sentence, class: kind }, observation }: StrategyInput): string {
-  if (kind === 'C5' && !platformOf(observation).credentials.keepsBootstrapKubeconfig)
+  if (kind === 'bootstrapRejected' && !platformOf(observation).credentials.keepsBootstrapKubeconfig)
     return `${sentence} (fault class: no bootstrap credential)`;
-  return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClassNames[kind]})`;
+  return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClasses[kind].name})`;
 }

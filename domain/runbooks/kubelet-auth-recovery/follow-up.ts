@@ -38,7 +38,7 @@ export function assessFollowUp(
   const kubelet = master && valueOf(master.kubelet);
   if (!kubelet) return { state: 'waiting', because: `${node} could not be inspected` };
   const { standing, class: kind, sentence } = classify(master, observation);
-  if (kind === 'C7') {
+  if (kind === 'wrongIdentity') {
     const why =
       checkSigner({ observation })?.because ??
       // Two masters that cannot authenticate must not wait for each other.

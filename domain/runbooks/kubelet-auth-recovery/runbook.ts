@@ -7,6 +7,7 @@ import type { KubeletPlan } from './plan/parameters.ts';
 import { summaryOfKubeletPlan } from './plan/plan.ts';
 import { kubeletRefusals } from './refusals.ts';
 import { kubeletSteps } from './steps/index.ts';
+import { strategyOf } from './strategies/strategy.ts';
 
 /**
  * Recovers a master's kubelet that cannot authenticate, using the safest strategy that applies. Afterwards the kubelet
@@ -24,18 +25,22 @@ export const kubeletAuthRecovery = defineRunbook({
   steps: kubeletSteps,
   summary: summaryOfKubeletPlan,
   achieved,
-  // A kubelet that cannot authenticate restarts automatically every five minutes.
-  afterRollback:
-    'The original bootstrap kubeconfig, if any, is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
-  abortRefusal: (target: string) =>
-    `The kubelet on ${target} has already been restarted, or has its new certificate. Restoring the rejected credential would only bring the outage back.`,
+  abort: {
+    // A kubelet that cannot authenticate restarts automatically every five minutes.
+    afterRollback:
+      'The original bootstrap kubeconfig, if any, is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
+    refusal: (target: string) =>
+      `The kubelet on ${target} has already been restarted, or has its new certificate. Restoring the rejected credential would only bring the outage back.`,
+  },
   changedParameters,
-  // CSRs cannot be created while etcd rejects writes.
-  blockedBy: ['EtcdOutOfSpace'],
+  proposal: {
+    // CSRs cannot be created while etcd rejects writes.
+    blockedBy: ['EtcdOutOfSpace'],
+  },
 });
 
 function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
-  if (pins.rung === 'R4b') return servingOnly(cluster, target);
+  if (strategyOf(pins) === 'adminKubeconfig') return servingOnly(cluster, target);
   if (pins.cannotReport) return { sentence: `The kubelet on ${target} runs with a valid certificate.` };
   const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
   if (!pins.bootstrapOwed) return { sentence };

@@ -12,7 +12,7 @@ export interface ChosenTarget {
 }
 
 /**
- * Returns the named node, or the affected masters in inventory order. If several cannot authenticate (C9), the caller
+ * Returns the named node, or the affected masters in inventory order. If several cannot authenticate, the caller
  * takes the first recoverable one; a run never recovers two.
  */
 export function chooseTargets(

@@ -3,44 +3,44 @@ import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } f
 export const kubeletRestartRefusals = {
   ...commonRefusals,
   NodeHealthy: {
-    handOver:
+    nextStep:
       'Nothing to restart. If you still see a problem, run `cpr diagnose`. A connection that was only frozen recovers automatically within a minute.',
   },
   NodeUnreachable: {
-    handOver:
+    nextStep:
       'Restore SSH access to the node (console, BMC or jump host). If only the host key is unknown, compare it with the key on the node and add it. Then try again.',
     reobserve: 'was-seen',
   },
   NodeCordoned: {
-    handOver:
+    nextStep:
       'Find out who cordoned the node and why. To restart its kubelet anyway, select the node with `--node`.',
   },
   KubeletMasked: {
-    handOver:
+    nextStep:
       'Find out who masked the kubelet: masking is a deliberate way to keep it from starting. To allow it again, run `systemctl unmask kubelet` on the node.',
   },
   KubeletNotInstalled: {
-    handOver: 'Find out how the kubelet runs on this node; `cpr` only restarts the kubelet.service unit.',
+    nextStep: 'Find out how the kubelet runs on this node; `cpr` only restarts the kubelet.service unit.',
   },
   KubeletStarting: {
-    handOver:
+    nextStep:
       'Check `journalctl -u kubelet` on the node. A crash-looping kubelet logs the cause there; another restart would not help.',
     reobserve: 'always',
   },
   CertificateUnusable: {
-    handOver:
+    nextStep:
       'Run `cpr recover` without options: another runbook gives the kubelet a certificate. On a worker node, first start it with `systemctl start kubelet`.',
   },
   NodeCutOff: {
-    handOver: 'Restore connectivity to the API server, then try again. Until then, a restart would not help.',
+    nextStep: 'Restore connectivity to the API server, then try again. Until then, a restart would not help.',
     reobserve: 'was-shown',
   },
   DiskReadOnly: {
-    handOver:
+    nextStep:
       'Find out why the disk is not writable (`dmesg` on the node); often it is failing. Then try again.',
   },
   StuckInKernel: {
-    handOver:
+    nextStep:
       'Only a reboot can end this process. First find out which disk or mount it is blocked on. Reboot a master only while all other masters are healthy.',
     onSingleMaster:
       'Only a reboot can end this process. First find out which disk or mount it is blocked on. The API is down during the reboot.',

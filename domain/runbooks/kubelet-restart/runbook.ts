@@ -20,5 +20,5 @@ export const kubeletRestart = defineRunbook({
       ? `The ${restarted(pins.stall)} on ${target} is responding again.`
       : `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
-  includesWorkers: true,
+  scope: 'node',
 });

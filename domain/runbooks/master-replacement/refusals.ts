@@ -6,28 +6,28 @@ export const replacementRefusals = {
   ...commonRefusals,
   ...newMachineRefusals,
   SnapshotNotVerified: etcdRefusals.SnapshotNotVerified,
-  NoMasterLost: { handOver: 'To replace a master, power it off and name it with `--replace`.' },
+  NoMasterLost: { nextStep: 'To replace a master, power it off and name it with `--replace`.' },
   MasterStillRunning: {
-    handOver: 'Run `cpr recover` without `--replace` to repair it. To replace it anyway, power it off first.',
+    nextStep: 'Run `cpr recover` without `--replace` to repair it. To replace it anyway, power it off first.',
   },
   NoHealthyMaster: {
-    handOver:
+    nextStep:
       'If another master still has its data, restore etcd first: run `cpr recover`, and name the lost masters with `--off`. If none has, rebuild one from a backup with `cpr rescue HOST --from`.',
     reobserve: 'was-shown',
   },
   OtherMemberUnhealthy: {
-    handOver:
+    nextStep:
       'etcd adds no member until all others are healthy. Repair that one first or, if its machine is lost too, remove it with `etcdctl member remove`. If it runs on a master that the inventory lacks, run `cpr setup` again instead.',
     reobserve: 'always',
   },
   NewMachineUnreachable: {
-    handOver:
+    nextStep:
       'Start a machine that has the Kubernetes packages and the same SSH access as the masters. If it has another address, add `--with ADDRESS`.',
     reobserve: 'was-shown',
   },
-  HostKeyUnconfirmed: { handOver: "The cluster's CA keys will be sent to this machine." },
+  HostKeyUnconfirmed: { nextStep: "The cluster's CA keys will be sent to this machine." },
   JoinNotPossible: {
-    handOver: 'Correct that and try again, or add the master with the tools that installed the cluster.',
+    nextStep: 'Correct that and try again, or add the master with the tools that installed the cluster.',
   },
   TopologyNotSupported: etcdRefusals.TopologyNotSupported,
   UnsupportedRelease: etcdRefusals.UnsupportedRelease,
@@ -36,18 +36,18 @@ export const replacementRefusals = {
   RemediationInProgress: etcdRefusals.RemediationInProgress,
   RollOutInProgress: etcdRefusals.RollOutInProgress,
   PlatformProvidesMachine: {
-    handOver: 'Start again without `--with` and `--host-key`. The run tells you when to create the machine.',
+    nextStep: 'Start again without `--with` and `--host-key`. The run tells you when to create the machine.',
   },
   MachineSetActive: {
-    handOver:
+    nextStep:
       'The set replaces a deleted Machine. If the deletion takes more than ten minutes and the other masters are healthy, remove the `lifecycleHooks` of that Machine. When the new master is Ready, run `cpr setup` again.',
   },
   SeveralMastersMissing: {
-    handOver:
+    nextStep:
       'Repair the masters that still exist with `cpr recover`. Delete the Machines and Nodes of all lost ones, then create new masters one at a time: the etcd operator adds their members. Finally, terminate any OldMemberGuard workflow of this cluster, and run `cpr setup` again.',
   },
   NewMasterAmbiguous: {
-    handOver: 'Delete the Machines and Nodes of all but one of these masters, then start again.',
+    nextStep: 'Delete the Machines and Nodes of all but one of these masters, then start again.',
   },
 } satisfies Record<string, Refusal>;
 

@@ -19,10 +19,10 @@ export const masterReplacement = defineRunbook({
   refusals: replacementRefusals,
   healthyRefusal: 'NoMasterLost',
   decide: decideReplacement,
-  needsLocalEtcd: true,
+  installation: { needsLocalEtcd: true },
   steps: [...new Set(allSteps.filter((step) => step !== resumeRemediators)), resumeRemediators],
   detailActivity: 'inspectReplacement',
-  healthCheckInput: ({ closer, ...input }) => ({ ...input, observation: closer }),
+  proposal: { healthCheckInput: ({ closer, ...input }) => ({ ...input, observation: closer }) },
   summary: ({ target, because, pins }) => ({
     title: `${target} was lost`,
     problem: because,
@@ -30,7 +30,7 @@ export const masterReplacement = defineRunbook({
     ...pins.summary,
   }),
   achieved,
-  oneAfterAnother: true,
+  scope: 'cluster',
 });
 
 function achieved({ cluster, target, pins: { remaining, summary } }: ReplacementPlan): PlanResult {

@@ -1,5 +1,6 @@
 import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
+import { ifDefined } from '../../if-defined.ts';
 import { onPlatform, platformOf } from '../../platform/index.ts';
 import { checkSigner } from '../../run/preflight/masters.ts';
 import { type PreflightFailure, preflightFailure } from '../../run/refusals.ts';
@@ -46,7 +47,7 @@ export function decideNodeCertificates(input: CertificateDecision): Decision<Nod
     nodes.filter((node) => node.isMaster === isMaster).map(({ name }) => name);
   const plan = planCertificates({
     cluster,
-    ...(request.node === undefined ? {} : { node: request.node }),
+    ...ifDefined({ node: request.node }),
     pins: {
       runId,
       scripts: pinStepScripts(scripts, certificateSteps),
@@ -75,7 +76,7 @@ function notWaitingVerdict(
   const lagging = observation.masters
     .filter(({ name, node }) => (request.node ?? name) === name && valueOf(node)?.ready !== 'Unknown')
     .map((master) => classify(master, observation))
-    .filter((kubelet) => kubelet.standing === 'lost' && kubelet.class === 'C1')
+    .filter((kubelet) => kubelet.standing === 'lost' && kubelet.class === 'csrPending')
     .map(({ node }) => node);
   // Without a controller manager the status never changes.
   if (lagging.length > 0)

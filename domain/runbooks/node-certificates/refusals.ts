@@ -3,15 +3,15 @@ import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals
 export const certificateRefusals = {
   ...commonRefusals,
   NothingAwaited: {
-    handOver:
+    nextStep:
       'Nothing to do. If a node is still not Ready, run `cpr diagnose`; a kubelet that is not running submits no CSRs.',
   },
   SignerDown: {
-    handOver: 'Restore the kube-controller-manager first: certificates cannot be issued without it.',
+    nextStep: 'Restore the kube-controller-manager first: certificates cannot be issued without it.',
     reobserve: 'was-shown',
   },
   PowersMissing: {
-    handOver:
+    nextStep:
       'Ask an administrator to apply deploy/rbac/21-node-certificates.yaml, as `cpr setup` does, then try again.',
   },
 } satisfies Record<string, Refusal>;

@@ -22,7 +22,7 @@ export const nodeCertificates = defineRunbook({
   preflight: [checkApiReachable],
   decide: decideNodeCertificates,
   steps: certificateSteps,
-  includesWorkers: true,
+  scope: 'node',
   summary: ({ cluster, target, because, pins }) => ({
     title:
       target === cluster
@@ -45,9 +45,11 @@ export const nodeCertificates = defineRunbook({
       : 'Install an approver for kubelet serving CSRs, or they will wait again at the next rotation.',
   }),
   achieved,
-  ignoresMissingPrograms: true,
-  // A full etcd rejects approvals, which is why the CSRs pile up.
-  blockedBy: ['EtcdOutOfSpace'],
+  installation: { ignoresMissingPrograms: true },
+  proposal: {
+    // A full etcd rejects approvals, which is why the CSRs pile up.
+    blockedBy: ['EtcdOutOfSpace'],
+  },
 });
 
 function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): PlanResult {

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { practiceFaults } from '../../../activities/simulator/faults.ts';
 import { findTopics, linkFrom, readManual } from '../../../client/manual.ts';
 import { approvalRefusals, commandRefusals, signatureRefusals } from '../../../domain/approvals/refusals.ts';
-import { kubeletClassNames } from '../../../domain/cluster/kubelet/classification/classes.ts';
+import { kubeletClasses } from '../../../domain/cluster/kubelet/classification/classes.ts';
 import { findingCodes } from '../../../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../../../domain/run/error-types.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
@@ -27,7 +27,8 @@ describe('cpr explain', () => {
       ...approvalRefusals,
       ...signatureRefusals,
       ...commandRefusals,
-      ...Object.keys({ ...kubeletClassNames, ...kubeletStrategies, ...practiceFaults }),
+      ...Object.values({ ...kubeletClasses, ...kubeletStrategies }).map(({ code }) => code),
+      ...Object.keys(practiceFaults),
       'policy.etcd.seenFor',
       'gateDeadline',
       ...faultsOf().map(({ name }) => name),

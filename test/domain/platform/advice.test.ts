@@ -67,7 +67,7 @@ test('no refusal that kubeadm can cause does either', () => {
     Object.entries(table),
   );
   const wrong = all.filter(
-    ([name, { handOver }]) => !onlyOnOpenShift.has(name) && openShiftTerms.test(handOver),
+    ([name, { nextStep }]) => !onlyOnOpenShift.has(name) && openShiftTerms.test(nextStep),
   );
   assert.deepEqual(wrong, []);
 });

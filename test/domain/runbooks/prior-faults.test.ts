@@ -39,7 +39,9 @@ test('both kubelet runbooks plan around a failed member elsewhere, and say so', 
 });
 
 const check = (...failed: string[]) =>
-  checkBeforeRestart(failMembers(incidentOn('master-1'), ...failed), 'master-1', 'R2b', ['master-2']);
+  checkBeforeRestart(failMembers(incidentOn('master-1'), ...failed), 'master-1', 'newBootstrapToken', [
+    'master-2',
+  ]);
 
 test('a member that fails after the approval still stops the restart', () => {
   assert.equal(check('master-2'), undefined);

@@ -52,7 +52,7 @@ test("a corrupt database is reported with the unit's error, and every repair is 
   const [first] = await untilFindings(fixture, 'etcd is down', ([one]) => one?.code === 'EtcdQuorumLost');
   t.diagnostic((await runCpr(fixture, ['diagnose', lab.name])).stdout);
   assert.match(first?.errors?.[0]?.fact ?? '', /etcd exited with .*database/);
-  const runbooks = recoveries.filter(({ needsLocalEtcd }) => needsLocalEtcd);
+  const runbooks = recoveries.filter(({ installation }) => installation?.needsLocalEtcd);
   for (const command of [
     ['recover', lab.name],
     ...runbooks.map(({ name }) => ['recover', lab.name, `--runbook=${name}`]),

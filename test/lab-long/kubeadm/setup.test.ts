@@ -224,7 +224,7 @@ describe('the installed cpr on a kubeadm cluster', () => {
     assert.ok(
       (await doctorsComplaints()).some(({ name, state }) => name === 'external-etcd' && state === 'warning'),
     );
-    for (const { name } of recoveries.filter(({ needsLocalEtcd }) => needsLocalEtcd))
+    for (const { name } of recoveries.filter(({ installation }) => installation?.needsLocalEtcd))
       assert.match((await cpr('recover', 'prod', '--runbook', name)).stdout, /ExternalEtcd/, name);
     await changeUntilEnd(t, last, 'systemctl stop kubelet', 'systemctl start kubelet');
     // Hooks run in this order.

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planOf } from '../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { strategyOf } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { silentProgress } from '../../../lib/progress.ts';
@@ -35,7 +36,11 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
     const { gate, plan } = await untilApprovalRequest(recovery);
     await t.test('the plan states the risk and needs two approvals', () => {
       assert.ok(plan?.runbook === 'KubeletAuthRecovery');
-      assert.equal(planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins.rung, 'R4b', plan.because);
+      assert.equal(
+        strategyOf(planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins),
+        'adminKubeconfig',
+        plan.because,
+      );
       assert.deepEqual([gate?.risk, gate?.votesNeeded], ['break-glass', 2]);
       assert.match(JSON.stringify(plan), /system:masters/);
     });
@@ -72,7 +77,7 @@ test("with the signer down, two approvers grant the node's admin kubeconfig, and
     // The follow-up would start the same recovery within minutes, but a user can start it sooner.
     const second = await fixture.recover();
     const { plan: finalizingPlan, at: again } = await approveAll(second);
-    t.diagnostic(`the follow-up uses strategy ${finalizingPlan.pins.rung}`);
+    t.diagnostic(`the follow-up uses strategy ${strategyOf(finalizingPlan.pins)}`);
     const { outcome: end } = await waitForResult(second);
     assert.equal(end.status, 'healed', end.sentence);
     t.diagnostic(`second approval to the node's own identity: ${(Date.now() / 1000 - again).toFixed(1)} s`);
@@ -97,7 +102,7 @@ test('if cpr may not approve CSRs, two approvers grant a temporary cluster-admin
       const { gate } = await untilApprovalRequest(recovery);
       assert.deepEqual([gate?.risk, gate?.votesNeeded], ['break-glass', 2]);
       const { plan, at } = await approveAll(recovery);
-      assert.equal(plan.pins.rung, 'R4a', plan.because);
+      assert.equal(strategyOf(plan.pins), 'adminBootstrap', plan.because);
       assert.match(JSON.stringify(plan), /system:masters/);
       const { outcome } = await waitForResult(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type KubeletClass, kubeletClasses } from '../../../domain/cluster/kubelet/classification/classes.ts';
+import { strategyOf } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { listCsrs } from '../../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -24,7 +25,7 @@ interface Case {
   /** Applied in this order. */
   faults: string[];
   class: KubeletClass;
-  rung: string;
+  strategy: string;
   /** The expected number of kubelet restarts. A crash-looping kubelet is also restarted by systemd. */
   restarts?: number | 'by systemd too';
   /** The kubelet keeps working throughout, so it does not rewrite the status of its pods. */
@@ -32,50 +33,104 @@ interface Case {
 }
 
 const cases: Case[] = [
-  { faults: ['kubelet-certificate-missing'], class: 'C1', rung: 'R0', restarts: 0 },
-  { faults: ['kubelet-certificate-expired'], class: 'C1', rung: 'R0', restarts: 0 },
-  { faults: ['kubelet-requests-pending'], class: 'C1', rung: 'R0', restarts: 0 },
-  { faults: ['bootstrap-rejected', 'kubelet-certificate-unlinked'], class: 'C3', rung: 'R1' },
+  {
+    faults: ['kubelet-certificate-missing'],
+    class: 'csrPending',
+    strategy: 'approvePendingCsr',
+    restarts: 0,
+  },
+  {
+    faults: ['kubelet-certificate-expired'],
+    class: 'csrPending',
+    strategy: 'approvePendingCsr',
+    restarts: 0,
+  },
+  { faults: ['kubelet-requests-pending'], class: 'csrPending', strategy: 'approvePendingCsr', restarts: 0 },
+  {
+    faults: ['bootstrap-rejected', 'kubelet-certificate-unlinked'],
+    class: 'linkMissing',
+    strategy: 'relinkCertificate',
+  },
   {
     faults: ['bootstrap-absent', 'kubelet-certificate-unlinked'],
-    class: 'C3',
-    rung: 'R1',
+    class: 'linkMissing',
+    strategy: 'relinkCertificate',
     restarts: 'by systemd too',
   },
-  { faults: ['kubelet-certificate-no-link'], class: 'C6', rung: 'R1', works: true },
-  { faults: ['kubelet-certificate-empty'], class: 'C6', rung: 'R2a', restarts: 'by systemd too' },
+  {
+    faults: ['kubelet-certificate-no-link'],
+    class: 'certificateCorrupt',
+    strategy: 'relinkCertificate',
+    works: true,
+  },
+  {
+    faults: ['kubelet-certificate-empty'],
+    class: 'certificateCorrupt',
+    strategy: 'reuseBootstrapToken',
+    restarts: 'by systemd too',
+  },
   {
     faults: ['bootstrap-rejected', 'kubelet-certificate-empty'],
-    class: 'C6',
-    rung: 'R2b',
+    class: 'certificateCorrupt',
+    strategy: 'newBootstrapToken',
     restarts: 'by systemd too',
   },
-  { faults: ['kubelet-certificate-without-key'], class: 'C6', rung: 'R2a', restarts: 'by systemd too' },
-  { faults: ['kubelet-certificate-foreign-ca'], class: 'C6', rung: 'R2a' },
-  { faults: ['bootstrap-absent', 'kubelet-certificate-foreign-ca'], class: 'C6', rung: 'R2b' },
-  { faults: ['kubelet-certificate-other-node'], class: 'C7', rung: 'R2a' },
-  { faults: ['bootstrap-rejected', 'kubelet-certificate-other-node'], class: 'C7', rung: 'R2b' },
-  { faults: ['kubelet-admin-identity'], class: 'C7', rung: 'G', works: true },
-  { faults: ['bootstrap-rejected', 'kubelet-certificate-expired'], class: 'C5', rung: 'R2b' },
+  {
+    faults: ['kubelet-certificate-without-key'],
+    class: 'certificateCorrupt',
+    strategy: 'reuseBootstrapToken',
+    restarts: 'by systemd too',
+  },
+  {
+    faults: ['kubelet-certificate-foreign-ca'],
+    class: 'certificateCorrupt',
+    strategy: 'reuseBootstrapToken',
+  },
+  {
+    faults: ['bootstrap-absent', 'kubelet-certificate-foreign-ca'],
+    class: 'certificateCorrupt',
+    strategy: 'newBootstrapToken',
+  },
+  { faults: ['kubelet-certificate-other-node'], class: 'wrongIdentity', strategy: 'reuseBootstrapToken' },
+  {
+    faults: ['bootstrap-rejected', 'kubelet-certificate-other-node'],
+    class: 'wrongIdentity',
+    strategy: 'newBootstrapToken',
+  },
+  { faults: ['kubelet-admin-identity'], class: 'wrongIdentity', strategy: 'removeAdmin', works: true },
+  {
+    faults: ['bootstrap-rejected', 'kubelet-certificate-expired'],
+    class: 'bootstrapRejected',
+    strategy: 'newBootstrapToken',
+  },
   {
     faults: ['bootstrap-absent', 'kubelet-certificate-missing'],
-    class: 'C5',
-    rung: 'R2b',
+    class: 'bootstrapRejected',
+    strategy: 'newBootstrapToken',
     restarts: 'by systemd too',
   },
-  { faults: ['foreign-csr', 'bootstrap-rejected', 'kubelet-certificate-missing'], class: 'C5', rung: 'R2b' },
+  {
+    faults: ['foreign-csr', 'bootstrap-rejected', 'kubelet-certificate-missing'],
+    class: 'bootstrapRejected',
+    strategy: 'newBootstrapToken',
+  },
 ];
 
 for (const one of cases) {
-  const { faults, class: kind, rung } = one;
-  test(`${faults.join(' + ')}: class ${kind} is recovered with strategy ${rung}, and the kubelet ends with its own identity`, (t) =>
+  const { faults, class: kind, strategy } = one;
+  test(`${faults.join(' + ')}: class ${kind} is recovered with strategy ${strategy}, and the kubelet ends with its own identity`, (t) =>
     assertRecovers(t, one));
 }
 
-test('kubelet-certificate-deleted: class C3 is recovered without a restart until a new certificate is installed', (t) =>
-  assertRecovers(t, { faults: ['kubelet-certificate-deleted'], class: 'C3', rung: 'R3', works: true }));
+test('kubelet-certificate-deleted: it is recovered without a restart until a new certificate is installed', (t) =>
+  assertRecovers(t, {
+    faults: ['kubelet-certificate-deleted'],
+    class: 'linkMissing',
+    strategy: 'manualCsr',
+    works: true,
+  }));
 
-test('a CSR approved while the signer is down: class C2 is refused after a wait without changes, and resolves once the signer is back', async () => {
+test('a CSR approved while the signer is down: the run is refused after a wait without changes, and resolves once the signer is back', async () => {
   const { lab } = fixture;
   await fixture.endRecovery();
   await requireHealthy(lab);
@@ -84,7 +139,10 @@ test('a CSR approved while the signer is down: class C2 is refused after a wait 
     for (const name of names) await faultNamed(name).break(lab, node, options);
     await waitUntil('the kubelet has submitted a CSR', () => approvePendingCsr(lab), { withinMs: 60_000 });
     const { findings } = await healthCheckWorkflow(fixture);
-    assert.match(JSON.stringify(findings), new RegExp(`fault class: ${kubeletClasses.C2}`));
+    assert.match(
+      JSON.stringify(findings),
+      new RegExp(`fault class: ${kubeletClasses.csrNotIssued.description}`),
+    );
 
     const before = await fingerprint(lab, node);
     const { outcome, report } = await waitForResult(await fixture.recover(), 300_000);
@@ -111,7 +169,7 @@ async function approvePendingCsr(lab: Lab): Promise<true | string> {
 /** Applies the faults, diagnoses, recovers with the expected strategy, and verifies the result on the node. */
 async function assertRecovers(
   t: { diagnostic(text: string): void },
-  { faults, class: kind, rung, restarts = 1, works }: Case,
+  { faults, class: kind, strategy, restarts = 1, works }: Case,
 ): Promise<void> {
   const { lab } = fixture;
   const healthy = await captureBaseline(lab, node);
@@ -119,17 +177,17 @@ async function assertRecovers(
     const { findings } = await healthCheckWorkflow(fixture);
     const [finding, ...more] = findings.filter(isFault);
     assert.deepEqual(more, [], 'one fault produces one finding');
-    assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses[kind]}`));
+    assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses[kind].description}`));
     assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
 
     // A failed test may have left a recovery open.
     await fixture.endRecovery();
     const recovery = await fixture.recover();
     const { plan, at } = await approveAll(recovery);
-    assert.equal(plan.pins.rung, rung, plan.because);
+    assert.equal(strategyOf(plan.pins), strategy, plan.because);
     const { outcome } = await waitForResult(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    t.diagnostic(`${rung}: approval to recovered and verified ${(Date.now() / 1000 - at).toFixed(1)} s`);
+    t.diagnostic(`${strategy}: approval to recovered and verified ${(Date.now() / 1000 - at).toFixed(1)} s`);
     const undisturbed = works || restarts === 0;
     assert.deepEqual(await faultsOf(lab, node, healthy, undisturbed ? 0 : at), []);
     // A kubelet that systemd started with the new credential just before cpr's restart has also submitted a CSR.

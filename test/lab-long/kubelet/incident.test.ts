@@ -48,7 +48,10 @@ test('the original incident: one diagnosis reports the cause and its consequence
           others.join(),
         );
         assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
-        assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses.C5}`));
+        assert.match(
+          JSON.stringify(finding),
+          new RegExp(`fault class: ${kubeletClasses.bootstrapRejected.description}`),
+        );
       },
     );
     await t.test('the mirror pods, the installer pod and metal3 are reported as consequences', () => {

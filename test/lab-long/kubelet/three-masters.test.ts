@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { strategyOf } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { notReady } from '../../../lab/cluster/api/health.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -41,7 +42,7 @@ test('all three kubelet certificates expired: consecutive runs recover the maste
       const recovery = await startRecovery(fixture.temporal, { cluster: lab.name });
       const { plan, at } = await approveAll(recovery);
       order.push(plan.target);
-      strategies.push(String(plan.pins.rung));
+      strategies.push(String(strategyOf(plan.pins)));
       const { outcome } = await waitForResult(recovery, TIMEOUT_MS);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       const before = healthy[plan.target];

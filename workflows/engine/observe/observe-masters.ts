@@ -1,5 +1,6 @@
 import type { ActivityOptions } from '@temporalio/workflow';
 import type { Activities } from '../../../activities/contract.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { DecisionInput, Runbook } from '../../../domain/run/runbook.ts';
@@ -56,7 +57,7 @@ export async function observeDetails<Detail extends string>(
   // The compiler cannot narrow `Details`. Every detailed observation takes a part of this one's input.
   if (detailActivity === undefined) return {} as Details<Detail>;
   const activity = clusterActivities(cluster).observe[detailActivity as 'examineKubelets'];
-  const input = { cluster, ...(node === undefined ? {} : { node }), ...(hangs && { hangs }) };
+  const input = { cluster, ...ifDefined({ node }), ...(hangs && { hangs }) };
   const label = labelled(`Inspect ${node ?? cluster} for ${name}`);
   return { closer: await activity.executeWithOptions({ ...label, ...timeouts }, [input]) } as Details<Detail>;
 }

@@ -11,6 +11,7 @@ import type {
   WorkerNode,
 } from '../../../../domain/cluster/observation.ts';
 import type { OperatorPods } from '../../../../domain/cluster/platform-view.ts';
+import { ifDefined } from '../../../../domain/if-defined.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
 import type {
   Condition,
@@ -80,7 +81,7 @@ function parseMirrorPod(pod: PodObject, configHash: string): MirrorPod {
     configHash,
     phase: redact(pod.status?.phase ?? '', 40),
     ready: conditionOf(pod.status?.conditions, 'Ready')?.status === 'True',
-    ...(statusTime === undefined ? {} : { statusTime }),
+    ...ifDefined({ statusTime }),
     terminating: deletionTimestamp !== undefined,
   };
 }
@@ -186,7 +187,7 @@ export function parsePendingCsrs(objects: CsrObject[]): PendingKubeletCsr[] {
     const { name, createdAt, requester, commonName } = parseCsr(object);
     // A CSR read from a table row has no subject, but a serving certificate is requested by the node itself.
     const [, node] = /^system:node:(.+)$/.exec(commonName || requester) ?? [];
-    return { name: verbatim(name, 253), kind, requester, createdAt, ...(node === undefined ? {} : { node }) };
+    return { name: verbatim(name, 253), kind, requester, createdAt, ...ifDefined({ node }) };
   });
 }
 

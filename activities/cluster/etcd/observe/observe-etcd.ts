@@ -7,6 +7,7 @@ import type {
 import type { Sighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../../domain/cluster/platform-view.ts';
 import { known, notOnPlatform, type Reading, valueOf } from '../../../../domain/cluster/reading.ts';
+import { ifDefined } from '../../../../domain/if-defined.ts';
 import { onPlatform } from '../../../../domain/platform/index.ts';
 import { createBudget } from '../../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../../connections/api/cluster-api.ts';
@@ -70,7 +71,7 @@ export async function observeEtcd(
       ...readings,
       remediators: remediatorsOf(checks, masters),
       copies,
-      ...(before === undefined ? {} : { before }),
+      ...ifDefined({ before }),
       cost: budget.cost(),
     };
   } finally {

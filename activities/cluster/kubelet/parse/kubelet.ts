@@ -9,6 +9,7 @@ import type {
   LocalIssuer,
   Snapshot,
 } from '../../../../domain/cluster/observation.ts';
+import { ifDefined } from '../../../../domain/if-defined.ts';
 import type { NodeInstallation } from '../../../../domain/platform/installation.ts';
 import { raised } from '../../../../lib/time-limits.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
@@ -135,7 +136,7 @@ export function parseUnit(text: string): KubeletUnit {
     subState: redact(properties.get('SubState') ?? '', 40),
     result: redact(properties.get('Result') ?? '', 40),
     restarts: count(properties.get('NRestarts') ?? '0', 'NRestarts'),
-    ...(startedAt === undefined ? {} : { startedAt }),
+    ...ifDefined({ startedAt }),
     invocationId: verbatim(properties.get('InvocationID') ?? '', 64),
   };
 }

@@ -1,5 +1,6 @@
 import { parse } from 'yaml';
 import type { KubeletEvidence, StaticPodManifest } from '../../../../domain/cluster/observation.ts';
+import { ifDefined } from '../../../../domain/if-defined.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
 import type { Values } from '../../../connections/node/script-values.ts';
 import { etcdQuotaIn } from './etcd-quota.ts';
@@ -105,7 +106,7 @@ function parsePod(text: string): Pod {
       return {
         namespace: typeof metadata?.namespace === 'string' ? verbatim(metadata.namespace) : 'default',
         podName: verbatim(name),
-        ...(etcdQuotaBytes !== undefined && { etcdQuotaBytes }),
+        ...ifDefined({ etcdQuotaBytes }),
       };
     }
   } catch {

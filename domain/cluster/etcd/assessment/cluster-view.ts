@@ -1,3 +1,4 @@
+import { ifDefined } from '../../../if-defined.ts';
 import { type Reading, valueOf } from '../../reading.ts';
 import { hostsOf, includesHost } from '../addresses.ts';
 import type { EtcdMaster, EtcdMember, EtcdObservation } from '../observation.ts';
@@ -28,7 +29,7 @@ export function clusterViewOf({ masters }: Pick<EtcdObservation, 'masters'>): Cl
     clusterId: valueOf(first?.master.view.self)?.clusterId ?? '',
     members,
     voters: members.filter((member) => !member.learner && hasStarted(member)),
-    ...(disagreement === undefined ? {} : { disagreement }),
+    ...ifDefined({ disagreement }),
   };
 }
 

@@ -2,35 +2,59 @@ import type { KubeletEvidence, MasterObservation, Observation } from '../../obse
 import type { Evidence } from '../../reading.ts';
 
 /**
- * The kubelet fault classes from the operating procedure; see the table in docs/runbooks/kubelet-auth-recovery.md.
- * C9 (several masters at once) is omitted because it does not describe a single kubelet.
+ * The ways in which a kubelet fails to authenticate; see docs/runbooks/kubelet-auth-recovery.md. Users see the name. The
+ * code appears only in plans that earlier releases stored, and as a topic of `cpr explain`.
  */
 export const kubeletClasses = {
-  C0: 'not an authentication fault',
-  C1: 'the CSR is pending approval',
-  C2: 'the CSR is approved but not issued, denied, or failed',
-  C3: 'the certificate is missing, but a valid one is in the same directory or the kubelet still authenticates with the one in memory',
-  C4: 'no usable certificate; the bootstrap credential is valid',
-  C5: 'no usable certificate; the bootstrap credential is rejected or missing',
-  C6: 'the certificate file is corrupt, not a symlink, or rejected by the API server',
-  C7: 'the kubelet has the wrong identity or a leftover cluster-admin credential',
-  C8: 'a fault in the clock, the disk, or the network path to the API server',
+  notAuthentication: {
+    code: 'C0',
+    name: 'not an authentication fault',
+    description: 'not an authentication fault',
+  },
+  csrPending: {
+    code: 'C1',
+    name: 'CSR pending',
+    description: 'the CSR is pending approval',
+  },
+  csrNotIssued: {
+    code: 'C2',
+    name: 'CSR not issued',
+    description: 'the CSR is approved but not issued, denied, or failed',
+  },
+  linkMissing: {
+    code: 'C3',
+    name: 'certificate link missing',
+    description:
+      'the certificate is missing, but a valid one is in the same directory or the kubelet still authenticates with the one in memory',
+  },
+  certificateUnusable: {
+    code: 'C4',
+    name: 'certificate unusable',
+    description: 'no usable certificate; the bootstrap credential is valid',
+  },
+  bootstrapRejected: {
+    code: 'C5',
+    name: 'bootstrap credential rejected',
+    description: 'no usable certificate; the bootstrap credential is rejected or missing',
+  },
+  certificateCorrupt: {
+    code: 'C6',
+    name: 'certificate corrupt or rejected',
+    description: 'the certificate file is corrupt, not a symlink, or rejected by the API server',
+  },
+  wrongIdentity: {
+    code: 'C7',
+    name: 'wrong identity',
+    description: 'the kubelet has the wrong identity or a leftover cluster-admin credential',
+  },
+  hostFault: {
+    code: 'C8',
+    name: 'clock, disk or network fault',
+    description: 'a fault in the clock, the disk, or the network path to the API server',
+  },
 } as const;
 
 export type KubeletClass = keyof typeof kubeletClasses;
-
-/** Display names. The codes are stored, but never shown to users. */
-export const kubeletClassNames: Record<KubeletClass, string> = {
-  C0: 'not an authentication fault',
-  C1: 'CSR pending',
-  C2: 'CSR not issued',
-  C3: 'certificate link missing',
-  C4: 'certificate unusable',
-  C5: 'bootstrap credential rejected',
-  C6: 'certificate corrupt or rejected',
-  C7: 'wrong identity',
-  C8: 'clock, disk or network fault',
-};
 
 /**
  * `lost`: the kubelet cannot authenticate. `latent`: it can, but will not after its next start. `stopped`: it is not

@@ -55,7 +55,7 @@ function assess(observed: ObservedKubelet): Assessment {
   if (['inactive', 'failed', 'deactivating'].includes(kubelet.unit.activeState))
     return (
       stoppedWithoutCertificate(observed) ??
-      assessment('stopped', 'C0', `the kubelet on ${master.name} is not running`)
+      assessment('stopped', 'notAuthentication', `the kubelet on ${master.name} is not running`)
     );
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
@@ -93,7 +93,7 @@ function foreignIdentity(observed: ObservedKubelet, authenticates: boolean): Ass
   const subject = foreignSubject(observed);
   if (subject === undefined) return undefined;
   const sentence = `the kubelet on ${observed.master.name} has the wrong identity: ${subject}`;
-  return assessment(authenticates ? 'latent' : 'lost', 'C7', sentence);
+  return assessment(authenticates ? 'latent' : 'lost', 'wrongIdentity', sentence);
 }
 
 function foreignSubject(observed: ObservedKubelet): string | undefined {
@@ -115,7 +115,7 @@ function leftoverAdmin({ master, kubelet }: ObservedKubelet): Assessment | undef
   const left = removableAdminFiles(kubelet);
   if (left.length === 0) return undefined;
   const sentence = `the kubelet on ${master.name} has the correct identity but also a leftover cluster-admin credential (${left.join(', ')})`;
-  return assessment('latent', 'C7', sentence);
+  return assessment('latent', 'wrongIdentity', sentence);
 }
 
 /**
@@ -127,7 +127,7 @@ function latentFault(observed: ObservedKubelet): Assessment | undefined {
   const wrong = clientFileFault(observed) ?? expiringEmbeddedCertificate(observed);
   if (!wrong) return undefined;
   const sentence = `the kubelet on ${master.name} still works, but its client certificate on disk is ${wrong}`;
-  return assessment('latent', needsReplacement(wrong) ? 'C6' : 'C3', sentence);
+  return assessment('latent', needsReplacement(wrong) ? 'certificateCorrupt' : 'linkMissing', sentence);
 }
 
 function servingFault({ master, kubelet }: ObservedKubelet): Assessment {
@@ -136,44 +136,45 @@ function servingFault({ master, kubelet }: ObservedKubelet): Assessment {
   const gaps = pods ? mirrorGaps(kubelet, pods) : ['its mirror pods could not be read'];
   const ready = node?.ready === 'True' ? [] : [`its Node is ${node?.ready ?? 'unknown'}`];
   const wrong = [...ready, ...gaps];
-  if (wrong.length === 0) return assessment('healthy', 'C0', `the kubelet on ${master.name} is healthy`);
+  if (wrong.length === 0)
+    return assessment('healthy', 'notAuthentication', `the kubelet on ${master.name} is healthy`);
   const sentence = `the kubelet on ${master.name} authenticates as its node, but ${wrong.join('; ')}`;
-  return assessment('ailing', 'C0', sentence);
+  return assessment('ailing', 'notAuthentication', sentence);
 }
 
 /** The signer backdates certificates by five minutes, so a smaller clock skew cannot be the cause. */
 const clockToleranceMs = 5 * 60_000;
 
-/** C8: a new certificate would not fix these faults, and clock skew makes a valid one look expired. */
+/** A new certificate would not fix these faults, and clock skew makes a valid one look expired. */
 function hostFault({ master, kubelet, observation }: ObservedKubelet): Assessment | undefined {
   const skew = Math.abs(Date.parse(kubelet.nodeTime) - Date.parse(observation.at));
   if (!(skew <= clockToleranceMs))
     return assessment(
       'ailing',
-      'C8',
+      'hostFault',
       `the clock on ${master.name} differs from the cpr worker's by more than five minutes`,
     );
   if (kubelet.disk.writable) return undefined;
-  return assessment('ailing', 'C8', `/var/lib/kubelet on ${master.name} is not writable`);
+  return assessment('ailing', 'hostFault', `/var/lib/kubelet on ${master.name} is not writable`);
 }
 
-/** Also C8, but only as a last explanation: the log covers 15 minutes, so the fault may have cleared. */
+/** Also a fault of the host, but only as a last explanation: the log covers 15 minutes, so the fault may have cleared. */
 function networkFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
   const why = apiUnreachableReason(kubelet, kubelet.identity.accepted === 'yes');
   if (why === undefined) return undefined;
   const sentence = `the kubelet on ${master.name} cannot reach the API server: ${why}`;
-  return { ...assessment('ailing', 'C8', sentence), fault: 'cut-off' };
+  return { ...assessment('ailing', 'hostFault', sentence), fault: 'cut-off' };
 }
 
 /** A hung unit is still active, so only a probe detects this. */
 export function hungFault({ master, kubelet }: Omit<ObservedKubelet, 'observation'>): Assessment | undefined {
   if (kubelet.healthz === 'silent') {
     const sentence = `the kubelet on ${master.name} is hung: it is running but does not respond on its health port`;
-    return { ...assessment('ailing', 'C0', sentence), fault: 'hung' };
+    return { ...assessment('ailing', 'notAuthentication', sentence), fault: 'hung' };
   }
   if (kubelet.runtime !== 'silent') return undefined;
   const sentence = `the container runtime on ${master.name} is hung, so the kubelet cannot start or stop containers`;
-  return { ...assessment('ailing', 'C0', sentence), fault: 'runtime-hung' };
+  return { ...assessment('ailing', 'notAuthentication', sentence), fault: 'runtime-hung' };
 }
 
 function authenticationFault(observed: ObservedKubelet, stopped?: 'stopped'): Assessment {
@@ -181,33 +182,37 @@ function authenticationFault(observed: ObservedKubelet, stopped?: 'stopped'): As
   const wrong = clientFileFault(observed);
   if (!wrong) return hungFault(observed) ?? networkFault(observed) ?? unexplained(master.name);
   const sentence = `the client certificate of the ${stopped ? 'stopped ' : ''}kubelet on ${master.name} is ${wrong}`;
-  if (needsReplacement(wrong)) return assessment('lost', 'C6', sentence);
+  if (needsReplacement(wrong)) return assessment('lost', 'certificateCorrupt', sentence);
   // No new certificate is needed if a valid one is still on disk.
   const [reusable] = reusableFiles(kubelet, master.name);
   return reusable
-    ? assessment('lost', 'C3', `${sentence}, but a valid one is in the same directory (${reusable.path})`)
+    ? assessment(
+        'lost',
+        'linkMissing',
+        `${sentence}, but a valid one is in the same directory (${reusable.path})`,
+      )
     : ((stopped ? undefined : csrFault(observed)) ?? bootstrapFault(observed, sentence));
 }
 
 /** A certificate from an unknown CA can also cause this. Only the API server log shows that. */
 function unexplained(node: string): Assessment {
   const sentence = `the kubelet on ${node} is not renewing its Lease, although its client certificate has the correct subject and has not expired`;
-  return assessment('ailing', 'C0', sentence);
+  return assessment('ailing', 'notAuthentication', sentence);
 }
 
-/** C1, C2: the running kubelet has submitted a CSR. */
+/** The running kubelet has submitted a CSR. */
 function csrFault(observed: ObservedKubelet): Assessment | undefined {
   const own = kubeletCsrs(observed);
   const without = `the kubelet on ${observed.master.name} has no client certificate, and its CSR`;
   const lost = (kind: KubeletClass, what: string) => assessment('lost', kind, `${without} ${what}`);
   if (own.some((csr) => csr.state === 'Approved' && !csr.issued))
-    return lost('C2', 'is approved but not issued');
-  if (own.some((csr) => csr.state === 'Pending')) return lost('C1', 'is pending approval');
+    return lost('csrNotIssued', 'is approved but not issued');
+  if (own.some((csr) => csr.state === 'Pending')) return lost('csrPending', 'is pending approval');
   const closed = own.find((csr) => csr.state === 'Denied' || csr.state === 'Failed');
-  return closed ? lost('C2', closed.state === 'Denied' ? 'was denied' : 'failed') : undefined;
+  return closed ? lost('csrNotIssued', closed.state === 'Denied' ? 'was denied' : 'failed') : undefined;
 }
 
-/** C4, C5: whether the kubelet can bootstrap a new certificate. `because` describes the fault in the old one. */
+/** Whether the kubelet can bootstrap a new certificate. `because` describes the fault in the old one. */
 function bootstrapFault(observed: ObservedKubelet, because: string): Assessment {
   const { master, kubelet } = observed;
   const { file, accepted, tokenSubject } = kubelet.bootstrap;
@@ -216,16 +221,21 @@ function bootstrapFault(observed: ObservedKubelet, because: string): Assessment 
   const { title, credentials } = platformOf(observed.observation);
   // A bootstrap kubeconfig there is left over from a join, and its token is likely to have expired.
   if (!credentials.keepsBootstrapKubeconfig && accepted !== 'yes')
-    return assessment('lost', 'C5', `${because}, and a ${title} node keeps no bootstrap credential`);
-  if (file.state === 'missing') return lost('C5', 'is missing');
-  if (file.state === 'unreadable') return lost('C5', 'cannot be parsed');
-  if (file.embeddedOrganizations?.includes(mastersGroup)) return lost('C5', 'is cluster-admin');
-  if (accepted === 'yes') return lost('C4', 'is valid');
-  if (accepted === 'rejected') return lost('C5', 'is rejected');
+    return assessment(
+      'lost',
+      'bootstrapRejected',
+      `${because}, and a ${title} node keeps no bootstrap credential`,
+    );
+  if (file.state === 'missing') return lost('bootstrapRejected', 'is missing');
+  if (file.state === 'unreadable') return lost('bootstrapRejected', 'cannot be parsed');
+  if (file.embeddedOrganizations?.includes(mastersGroup))
+    return lost('bootstrapRejected', 'is cluster-admin');
+  if (accepted === 'yes') return lost('certificateUnusable', 'is valid');
+  if (accepted === 'rejected') return lost('bootstrapRejected', 'is rejected');
   if (accepted === 'forbidden') {
     const isOwn = tokenSubject === bootstrapRequester;
     return lost(
-      'C5',
+      'bootstrapRejected',
       isOwn ? 'is authenticated but not allowed to create CSRs' : 'belongs to another identity',
     );
   }

@@ -16,7 +16,7 @@ export function classifyFromMustGather(master: MasterObservation, observation: O
     return { standing: 'unknown', sentence: `the kubelet on ${name} was not inspected` };
   if (ready === 'Unknown' && hasRequestedCertificate(master, observation)) {
     const sentence = `the kubelet on ${name} has stopped reporting, and its CSR for a client certificate is pending approval`;
-    return { standing: 'lost', class: 'C1', sentence };
+    return { standing: 'lost', class: 'csrPending', sentence };
   }
   const log = valueOf(kubeletLog);
   if (log && log.journal.anonymousForbidden + log.journal.csrRejected > 0) {

@@ -2,30 +2,30 @@ import { valueOf } from '../../reading.ts';
 import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
 import { isOwnSubject } from '../identity.ts';
 import { kubeletCsrs } from '../kubelet-csrs.ts';
-import { type KubeletClass, kubeletClassNames, type ObservedKubelet } from './classes.ts';
+import { type KubeletClass, kubeletClasses, type ObservedKubelet } from './classes.ts';
 
 /** The other fault classes an operator would check next, each with the fact that excludes it, if there is one. */
 export function ruledOut(observed: ObservedKubelet, found: KubeletClass | undefined): string[] {
   return exclusions.flatMap(([kind, exclude]) => {
     const fact = kind === found ? undefined : exclude(observed);
-    return fact === undefined ? [] : [`${kubeletClassNames[kind]}: ${fact}`];
+    return fact === undefined ? [] : [`${kubeletClasses[kind].name}: ${fact}`];
   });
 }
 
 const exclusions: [KubeletClass, (observed: ObservedKubelet) => string | undefined][] = [
-  ['C0', wrongCertificate],
-  ['C1', (observed) => noCsr(observed, 'Pending', 'is pending approval')],
-  ['C2', (observed) => noCsr(observed, 'Approved', 'is approved but not issued')],
-  ['C3', noReusableCertificate],
-  ['C4', ({ kubelet }) => badCredential(kubelet.bootstrap)],
+  ['notAuthentication', wrongCertificate],
+  ['csrPending', (observed) => noCsr(observed, 'Pending', 'is pending approval')],
+  ['csrNotIssued', (observed) => noCsr(observed, 'Approved', 'is approved but not issued')],
+  ['linkMissing', noReusableCertificate],
+  ['certificateUnusable', ({ kubelet }) => badCredential(kubelet.bootstrap)],
   [
-    'C5',
+    'bootstrapRejected',
     ({ kubelet }) =>
       kubelet.bootstrap.accepted === 'yes' ? 'the bootstrap credential is accepted' : undefined,
   ],
-  ['C6', readableCertificate],
-  ['C7', ownIdentity],
-  ['C8', healthyHost],
+  ['certificateCorrupt', readableCertificate],
+  ['wrongIdentity', ownIdentity],
+  ['hostFault', healthyHost],
 ];
 
 function wrongCertificate(observed: ObservedKubelet): string | undefined {

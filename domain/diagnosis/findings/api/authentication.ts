@@ -64,13 +64,14 @@ export const authenticationFindings = {
 function isCredentialLost(observed: ObservedMaster, { observation }: DiagnosisContext): boolean {
   const { master, kubelet } = observed;
   if (kubelet.standing !== 'lost') return false;
-  if (platformOf(observation).credentials.keepsBootstrapKubeconfig) return kubelet.class === 'C5';
+  if (platformOf(observation).credentials.keepsBootstrapKubeconfig)
+    return kubelet.class === 'bootstrapRejected';
   return valueOf(master.kubelet)?.bootstrap.accepted !== 'yes' && !isClusterAdmin(observed);
 }
 
 /** One recovery both removes the admin credential and restores the kubelet's identity, so they form one finding. */
 function isClusterAdmin({ master, kubelet }: ObservedMaster): boolean {
-  return kubelet.class === 'C7' && (valueOf(master.kubelet)?.adminCredentials ?? []).length > 0;
+  return kubelet.class === 'wrongIdentity' && (valueOf(master.kubelet)?.adminCredentials ?? []).length > 0;
 }
 
 /** The runbook's preflight checks decide whether it can run now. */
@@ -84,7 +85,7 @@ function authenticationFault(
   const areSeveral = waitsForApproval(observed) && masters.filter(waitsForApproval).length > 1;
   const { standing, class: kind, sentence, evidence, ruledOut } = kubelet;
   // Lets the reader find the fault class in the operating procedure.
-  const facts = kind === undefined ? [] : [`fault class: ${kubeletClasses[kind]}`];
+  const facts = kind === undefined ? [] : [`fault class: ${kubeletClasses[kind].description}`];
   return {
     severity: standing === 'lost' ? 'critical' : 'warning',
     sentence,

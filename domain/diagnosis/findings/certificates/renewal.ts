@@ -9,6 +9,7 @@ import {
 } from '../../../cluster/host/kubeadm-certificates.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, valueOf } from '../../../cluster/reading.ts';
+import { ifDefined } from '../../../if-defined.ts';
 import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf } from '../../../text.ts';
 import { loggedFact } from '../../causes/own-errors.ts';
@@ -190,7 +191,7 @@ function strandedKubelets(context: DiagnosisContext): Occurrence[] {
     const names = listOf(masters.map(({ name }) => name));
     return {
       severity: 'critical',
-      ...(node !== undefined && { node }),
+      ...ifDefined({ node }),
       headline: `the kubelet on ${names} has no certificate, and the API is down`,
       sentence: `the client certificate of the kubelet on ${names} is missing or cannot be parsed, so it cannot start the control plane`,
       evidence: masters.map(({ name, host }) => ({

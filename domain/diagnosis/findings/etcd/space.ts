@@ -150,7 +150,7 @@ const openshiftQuota = 8 * 1024 ** 3;
 function cannotRenewLease({ master, kubelet }: ObservedMaster): boolean {
   const [node, seen] = [valueOf(master.node), valueOf(master.kubelet)];
   if (!node || !seen || isLeaseFresh(node.leaseRenewedAt, seen.nodeTime)) return false;
-  return kubelet.standing === 'ailing' && kubelet.class === 'C0';
+  return kubelet.standing === 'ailing' && kubelet.class === 'notAuthentication';
 }
 
 export const slowDiskPattern = /FSyncController|disk metrics exceeded/;

@@ -84,7 +84,7 @@ function needsRestart(
   if (valueOf(master.kubelet)?.etcdWouldStartEmpty)
     return {
       ...found,
-      fix: `Do not start it yet: etcd on ${master.name} has no data, and would start a new, empty cluster. ${commonRefusals.EtcdWouldStartEmpty.handOver}`,
+      fix: `Do not start it yet: etcd on ${master.name} has no data, and would start a new, empty cluster. ${commonRefusals.EtcdWouldStartEmpty.nextStep}`,
       commands: commandsFor(master, 'kubelet'),
     };
   // Every other repair needs the kubelet and the runtime.

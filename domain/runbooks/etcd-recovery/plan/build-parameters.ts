@@ -10,6 +10,7 @@ import type { MasterNode } from '../../../cluster/etcd/observation.ts';
 import type { OperatorKind } from '../../../cluster/etcd/operator/kind.ts';
 import { canQuarantineBeside, dataDirectoriesOf } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { ifDefined } from '../../../if-defined.ts';
 import { onPlatform } from '../../../platform/index.ts';
 import { type MemberRef, overridesForm, type Strategy } from '../../../run/etcd/parameters.ts';
 import type { EtcdPreflightFailure } from '../../../run/etcd/refusals.ts';
@@ -98,7 +99,7 @@ function targetParameters(
     nodeUid: uid,
     addresses: internalIps,
     ...(member === undefined ? {} : { member: { id: member.id, peerUrls: member.peerUrls } }),
-    ...(newPeerUrl === undefined ? {} : { newPeerUrl }),
+    ...ifDefined({ newPeerUrl }),
   };
 }
 

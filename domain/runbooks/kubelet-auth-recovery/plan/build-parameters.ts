@@ -3,6 +3,7 @@ import { reusableFiles } from '../../../cluster/kubelet/certificate.ts';
 import { isOwnSubject } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, csrPredicate, pathsOf } from '../../../cluster/kubelet/names.ts';
 import { valueOf } from '../../../cluster/reading.ts';
+import { ifDefined } from '../../../if-defined.ts';
 import { onPlatform, platformOf } from '../../../platform/index.ts';
 import { hasPlatform, operatorsUnhealthyBeforeNode } from '../../../run/postconditions/platform.ts';
 import type { Endpoint } from '../../../run/preflight/endpoint.ts';
@@ -11,7 +12,12 @@ import { priorFaultsOf } from '../../../run/prior-faults.ts';
 import { remediatorsToPause } from '../../../run/remediators.ts';
 import { onSingleNode } from '../../../run/single-node.ts';
 import { findAdminKubeconfig } from '../strategies/break-glass.ts';
-import type { KubeletStrategy, StrategyInput } from '../strategies/strategy.ts';
+import {
+  kubeletStrategies,
+  type KubeletStrategy,
+  type StrategyInput,
+  strategyOf,
+} from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
 
 /** Undefined if the evidence lacks something that the activities need. */
@@ -26,9 +32,9 @@ export function buildParameters(
   // An unparsable file has no hash in the evidence, so the plan cannot be bound to it.
   if (file.state === 'unreadable' && platformOf(observation).credentials.keepsBootstrapKubeconfig)
     return undefined;
-  const requester = strategy === 'R3' ? valueOf(observation.powers)?.username : undefined;
+  const requester = strategy === 'manualCsr' ? valueOf(observation.powers)?.username : undefined;
   const isBootstrapDeferred =
-    (strategy === 'R1' || strategy === 'R3') &&
+    (strategy === 'relinkCertificate' || strategy === 'manualCsr') &&
     lacksDurableBootstrap(kubelet, server, observation) &&
     checkBootstrapSecret(input);
   const params: KubeletParameters = {
@@ -38,8 +44,8 @@ export function buildParameters(
     server,
     caSha256,
     bootstrapSha256: file.state === 'present' ? file.sha256 : 'missing',
-    csr: { ...csrPredicate(target.name), ...(requester === undefined ? {} : { requester }) },
-    rung: strategy,
+    csr: { ...csrPredicate(target.name), ...ifDefined({ requester }) },
+    rung: kubeletStrategies[strategy].code,
     ...(source === pathsOf(kubelet).kubeconfig ? {} : { source }),
     ...platformParameters(input),
     ...priorFaultsOf(target, observation),
@@ -71,19 +77,20 @@ function withCredentialParameters(
   input: StrategyInput,
   params: KubeletParameters,
 ): KubeletParameters | undefined {
-  const { rung } = params;
-  if (rung === 'R1') {
+  const strategy = strategyOf(params);
+  if (strategy === 'relinkCertificate') {
     const [kept] = reusableFiles(input.kubelet, input.target.name);
     return kept && { ...params, kept: { path: kept.path, sha256: kept.sha256 } };
   }
-  if (rung === 'CA') return withSigningParameters(input, params);
-  if (rung === 'R2a' || rung === 'R2b') return { ...params, ...unusableFile(input) };
-  if (rung !== 'R4a' && rung !== 'R4b') return params;
+  if (strategy === 'signWithLocalCa') return withSigningParameters(input, params);
+  if (strategy === 'reuseBootstrapToken' || strategy === 'newBootstrapToken')
+    return { ...params, ...unusableFile(input) };
+  if (strategy !== 'adminBootstrap' && strategy !== 'adminKubeconfig') return params;
   const admin = findAdminKubeconfig(input);
   if (!admin) return undefined;
   const withAdmin = { ...params, ...unusableFile(input), admin: { path: admin.path, sha256: admin.sha256 } };
   // The admin copy replaces the bootstrap kubeconfig, so finalizing must read the CA from the admin kubeconfig.
-  return rung === 'R4a' && params.source === bootstrapPath
+  return strategy === 'adminBootstrap' && params.source === bootstrapPath
     ? { ...withAdmin, source: admin.path, caSha256: admin.caSha256 }
     : withAdmin;
 }

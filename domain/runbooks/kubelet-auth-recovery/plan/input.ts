@@ -3,7 +3,7 @@ import { pathsOf, removableAdminFiles } from '../../../cluster/kubelet/names.ts'
 import type { KubeletEvidence } from '../../../cluster/observation.ts';
 import { platformOf } from '../../../platform/index.ts';
 import type { Step } from '../../../run/step.ts';
-import { type KubeletStrategy, nextCredentials } from '../strategies/strategy.ts';
+import { nextCredentials, strategyOf } from '../strategies/strategy.ts';
 import type { KubeletParameters } from './parameters.ts';
 
 /** The input to planning. It stays the same as long as the fault does. */
@@ -16,10 +16,6 @@ export interface KubeletPlanInput {
   pins: KubeletParameters;
 }
 
-export function strategyOf({ pins }: Pick<KubeletPlanInput, 'pins'>): KubeletStrategy {
-  return pins.rung ?? 'R2b';
-}
-
 /** The kubelet's own credentials with cluster-admin, except the kubeconfig that another step replaces. */
 export function adminFilesToRemove({ kubelet, pins }: KubeletPlanInput): string[] {
   const { bootstrap, kubeconfig } = pathsOf(kubelet);
@@ -28,14 +24,14 @@ export function adminFilesToRemove({ kubelet, pins }: KubeletPlanInput): string[
 }
 
 export function removesAdmin(input: KubeletPlanInput): boolean {
-  return adminFilesToRemove(input).length > 0 && strategyOf(input) !== 'R4b';
+  return adminFilesToRemove(input).length > 0 && strategyOf(input.pins) !== 'adminKubeconfig';
 }
 
 /** No restart is needed if nothing the running kubelet reads changes and it need not write a kubeconfig. */
 export function restarts(input: KubeletPlanInput): boolean {
-  const strategy = strategyOf(input);
-  if (strategy === 'R0') return false;
-  return strategy !== 'G' || isReadByKubelet(input) || finalizesCredentialsFirst(input);
+  const strategy = strategyOf(input.pins);
+  if (strategy === 'approvePendingCsr') return false;
+  return strategy !== 'removeAdmin' || isReadByKubelet(input) || finalizesCredentialsFirst(input);
 }
 
 /** A running kubelet reads its kubeconfig and certificates, and the bootstrap kubeconfig only if it has neither. */
@@ -46,13 +42,17 @@ function isReadByKubelet({ kubelet }: Pick<KubeletPlanInput, 'kubelet'>): boolea
 }
 
 export function finalizesCredentials({ kubelet, pins }: KubeletPlanInput): boolean {
-  if (pins.bootstrapOwed || pins.rung === 'R4b') return false;
-  return pins.rung === 'R2b' || pins.rung === 'R4a' || lacksDurableBootstrap(kubelet, pins.server, pins);
+  if (pins.bootstrapOwed || strategyOf(pins) === 'adminKubeconfig') return false;
+  return (
+    strategyOf(pins) === 'newBootstrapToken' ||
+    strategyOf(pins) === 'adminBootstrap' ||
+    lacksDurableBootstrap(kubelet, pins.server, pins)
+  );
 }
 
 /** A kubelet without a kubeconfig generates one from the bootstrap kubeconfig, which must be long-lived by then. */
 export function finalizesCredentialsFirst(input: KubeletPlanInput): boolean {
-  const hasCertificate = nextCredentials[strategyOf(input)] === 'certificate';
+  const hasCertificate = nextCredentials[strategyOf(input.pins)] === 'certificate';
   return hasCertificate && finalizesCredentials(input) && input.pins.source !== undefined;
 }
 

@@ -3,7 +3,7 @@ import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
 import type { Plan, RunParameters } from '../../../run/plan.ts';
 import type { PriorFaults } from '../../../run/prior-faults.ts';
 import type { OnSingleNode } from '../../../run/single-node.ts';
-import type { KubeletStrategy } from '../strategies/strategy.ts';
+import type { StrategyCode } from '../strategies/strategy.ts';
 
 export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletParameters>;
 
@@ -16,19 +16,19 @@ export interface KubeletParameters extends RunParameters, PriorFaults, OnSingleN
   bootstrapSha256: string;
   /** Criteria for the single CSR that may be approved. */
   csr: CsrPredicate;
-  /** The strategy. Absent in old plans, where it is always R2b. */
-  rung?: KubeletStrategy;
+  /** Read it with `strategyOf`. */
+  rung?: StrategyCode;
   /** The file on the node that supplies the server and CA. Defaults to the kubelet's own kubeconfig. */
   source?: string;
-  /** R1: the new target of the symlink. */
+  /** relinkCertificate: the new target of the symlink. */
   kept?: FileWithHash;
-  /** CA: the CA certificate, and the hash of the kubelet's kubeconfig or `missing`. */
+  /** signWithLocalCa: the CA certificate, and the hash of the kubelet's kubeconfig or `missing`. */
   signing?: { issuer: FileWithHash; kubeconfigSha256: string };
-  /** CA: the kubelet does not work at all, so any sign of life after the certificate is installed is due to it. */
+  /** signWithLocalCa: the kubelet does not work at all, so any sign of life after the certificate is installed is due to it. */
   wasDown?: true;
   /** SHA-256 of a readable client certificate file that the restart quarantines. */
   unusable?: string;
-  /** R4a, R4b: the admin kubeconfig. */
+  /** adminBootstrap, adminKubeconfig: the admin kubeconfig. */
   admin?: FileWithHash;
   /** Paused during the run, because they might remediate the master. */
   remediators?: PlannedRemediator[];

@@ -5,8 +5,8 @@ import { priorFaultRisks } from '../../../run/prior-faults.ts';
 import { kubeletDowntime } from '../../../run/single-node.ts';
 import { planSteps } from '../../../run/step.ts';
 import { stepsByStrategy } from '../steps/index.ts';
-import type { KubeletStrategy } from '../strategies/strategy.ts';
-import { type KubeletPlanInput, strategyOf } from './input.ts';
+import { type KubeletStrategy, strategyOf } from '../strategies/strategy.ts';
+import type { KubeletPlanInput } from './input.ts';
 import type { KubeletPlan } from './parameters.ts';
 
 export function planRecovery(input: KubeletPlanInput): KubeletPlan {
@@ -16,7 +16,7 @@ export function planRecovery(input: KubeletPlanInput): KubeletPlan {
     cluster,
     target: node,
     because,
-    steps: planSteps(stepsByStrategy[strategyOf(input)], input, node),
+    steps: planSteps(stepsByStrategy[strategyOf(input.pins)], input, node),
     proof: successCriteria(input),
     residualRisk: residualRiskOf(input),
     pins,
@@ -31,7 +31,7 @@ function successCriteria({ pins }: KubeletPlanInput): string[] {
         'every manifest has a mirror pod with a matching hash and a status newer than the restart',
         'etcd and the API server are healthy on this master',
       ];
-  if (pins.rung === 'R4b') return serving;
+  if (strategyOf(pins) === 'adminKubeconfig') return serving;
   return [
     `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName})${pins.cannotReport ? '' : ', and the API server authenticates it as that identity'}`,
     `the kubeconfig is canonical and points to ${pins.server}`,
@@ -62,54 +62,55 @@ function residualRiskOf(input: KubeletPlanInput): string[] {
 function strategyRisks(input: KubeletPlanInput): string[] {
   const { node, pins } = input;
   const risks: Partial<Record<KubeletStrategy, string[]>> = {
-    CA: [
+    signWithLocalCa: [
       `A certificate cannot be revoked. The new one is valid for up to one year, and an earlier certificate of ${node} stays valid until it expires.`,
     ],
-    R2b: [
+    newBootstrapToken: [
       `The temporary token stays valid for up to one hour after it was created, although no file on ${node} contains it anymore. It can only create CSRs, and those are not approved automatically.`,
     ],
-    R4a: [
+    adminBootstrap: [
       `From the restart until the long-lived bootstrap kubeconfig is installed, the bootstrap kubeconfig on ${node} grants cluster-admin (${mastersGroup}) to anyone who reads it. The audit log shows what was done as system:admin during that time.`,
     ],
-    R4b: [
+    adminKubeconfig: [
       `${node} runs as cluster-admin (${mastersGroup}) until its credentials are finalized. It bypasses authorization and flow control, and anything that mounts /var/lib/kubelet also gets cluster-admin. Follow-up is required; KubeletFollowUp sends reminders until it is done.`,
       'The certificate in that kubeconfig is never rotated on the node. When it expires, the outage returns.',
     ],
   };
   const followUp = `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`;
-  return risks[strategyOf(input)] ?? (pins.bootstrapOwed ? [followUp] : []);
+  return risks[strategyOf(input.pins)] ?? (pins.bootstrapOwed ? [followUp] : []);
 }
 
 export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPlan) {
-  const { rung = 'R2b', platform } = pins;
+  const { platform } = pins;
+  const strategy = strategyOf(pins);
   const restarts = steps.some(({ id }) => id === 'restart');
   const served = pins.cannotReport
     ? `the kubelet on ${target} runs with a valid certificate`
     : `${target} is Ready and its pods are running again`;
   return {
     title:
-      rung === 'G'
+      strategy === 'removeAdmin'
         ? `${target}'s kubelet had cluster-admin credentials`
         : `${target}'s kubelet had no valid certificate of its own`,
     problem: withoutClass(because),
-    plan: plans[rung],
-    done: done[rung],
+    plan: plans[strategy],
+    done: done[strategy],
     impact: [
       restarts
         ? 'The kubelet restarts once. Running containers are not affected.'
         : 'Nothing restarts. Running containers are not affected.',
-      ...(rung === 'R4a' || rung === 'R4b'
+      ...(strategy === 'adminBootstrap' || strategy === 'adminKubeconfig'
         ? ['Until cluster-admin is removed, anyone who can read the files on this node has cluster-admin.']
         : []),
       ...kubeletDowntime(pins),
       ...priorFaultRisks(target, pins),
     ].join(' '),
     success:
-      rung === 'R4b'
+      strategy === 'adminKubeconfig'
         ? `Service is restored when ${served}; cluster-admin must still be removed afterwards.`
         : `Recovered when ${served}${platform ? ', and no operator is degraded' : ''}.`,
     afterwards:
-      rung === 'G'
+      strategy === 'removeAdmin'
         ? 'Find out who gave the kubelet cluster-admin.'
         : 'Find out what removed the certificate, or the fault will recur.',
   };
@@ -124,25 +125,31 @@ function withoutClass(because: string): string {
 }
 
 const plans: Record<KubeletStrategy, string> = {
-  R0: "Approve the kubelet's pending CSR.",
-  R1: 'Relink the valid certificate that is still on the node, and restart the kubelet.',
-  G: 'Remove cluster-admin from the kubelet, which has its own certificate.',
-  CA: 'Sign a new certificate with the cluster CA on the node, install it, and restart the kubelet.',
-  R2a: 'Restart the kubelet and approve the single CSR that it submits.',
-  R2b: 'Install a new bootstrap credential, restart the kubelet, and approve the single CSR that it submits.',
-  R3: 'Generate a key on the node, submit and approve a CSR for it, install the certificate, and restart the kubelet.',
-  R4a: 'BREAK-GLASS: give the kubelet temporary cluster-admin so that it can get its own certificate, then remove cluster-admin.',
-  R4b: 'BREAK-GLASS: run the kubelet as cluster-admin until certificates can be signed again.',
+  approvePendingCsr: "Approve the kubelet's pending CSR.",
+  relinkCertificate: 'Relink the valid certificate that is still on the node, and restart the kubelet.',
+  removeAdmin: 'Remove cluster-admin from the kubelet, which has its own certificate.',
+  signWithLocalCa:
+    'Sign a new certificate with the cluster CA on the node, install it, and restart the kubelet.',
+  reuseBootstrapToken: 'Restart the kubelet and approve the single CSR that it submits.',
+  newBootstrapToken:
+    'Install a new bootstrap credential, restart the kubelet, and approve the single CSR that it submits.',
+  manualCsr:
+    'Generate a key on the node, submit and approve a CSR for it, install the certificate, and restart the kubelet.',
+  adminBootstrap:
+    'BREAK-GLASS: give the kubelet temporary cluster-admin so that it can get its own certificate, then remove cluster-admin.',
+  adminKubeconfig: 'BREAK-GLASS: run the kubelet as cluster-admin until certificates can be signed again.',
 };
 
 const done: Record<KubeletStrategy, string> = {
-  R0: "Approved the kubelet's pending CSR.",
-  R1: 'Relinked the valid certificate that was still on the node, and restarted the kubelet.',
-  G: 'Removed cluster-admin from the kubelet, which has its own certificate.',
-  CA: 'Signed a new certificate with the cluster CA on the node, installed it, and restarted the kubelet.',
-  R2a: 'Restarted the kubelet and approved one CSR.',
-  R2b: 'Installed a new bootstrap credential, restarted the kubelet, and approved one CSR.',
-  R3: 'Approved one CSR for a new key on the node, installed the certificate, and restarted the kubelet.',
-  R4a: 'BREAK-GLASS: the kubelet had temporary cluster-admin until it got its own certificate.',
-  R4b: 'BREAK-GLASS: the kubelet was given temporary cluster-admin and is still running with it.',
+  approvePendingCsr: "Approved the kubelet's pending CSR.",
+  relinkCertificate: 'Relinked the valid certificate that was still on the node, and restarted the kubelet.',
+  removeAdmin: 'Removed cluster-admin from the kubelet, which has its own certificate.',
+  signWithLocalCa:
+    'Signed a new certificate with the cluster CA on the node, installed it, and restarted the kubelet.',
+  reuseBootstrapToken: 'Restarted the kubelet and approved one CSR.',
+  newBootstrapToken: 'Installed a new bootstrap credential, restarted the kubelet, and approved one CSR.',
+  manualCsr:
+    'Approved one CSR for a new key on the node, installed the certificate, and restarted the kubelet.',
+  adminBootstrap: 'BREAK-GLASS: the kubelet had temporary cluster-admin until it got its own certificate.',
+  adminKubeconfig: 'BREAK-GLASS: the kubelet was given temporary cluster-admin and is still running with it.',
 };

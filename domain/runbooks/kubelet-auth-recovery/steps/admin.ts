@@ -1,13 +1,8 @@
 import { adminGroupsOf, mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { StepText } from '../../../run/step.ts';
-import {
-  adminFilesToRemove,
-  type KubeletPlanInput,
-  type KubeletStep,
-  removesAdmin,
-  strategyOf,
-} from '../plan/input.ts';
+import { adminFilesToRemove, type KubeletPlanInput, type KubeletStep, removesAdmin } from '../plan/input.ts';
+import { strategyOf } from '../strategies/strategy.ts';
 import { describeBootstrap } from './bootstrap.ts';
 
 /** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
@@ -28,7 +23,7 @@ export const withdrawAdmin: KubeletStep = {
     })),
     risk: 'irreversible',
     proof: `immediately before, the API server accepts the kubelet's remaining credential from the node; afterwards, no ${adminGroupsOf(input.pins)} certificate remains at these paths`,
-    ...(strategyOf(input) === 'CA' ? {} : { pointOfNoReturn: true }),
+    ...(strategyOf(input.pins) === 'signWithLocalCa' ? {} : { pointOfNoReturn: true }),
   }),
   script: 'withdraw-admin.sh',
 };

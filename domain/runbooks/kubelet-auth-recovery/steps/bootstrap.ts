@@ -7,8 +7,8 @@ import {
   type KubeletStep,
   removesAdmin,
   restarts,
-  strategyOf,
 } from '../plan/input.ts';
+import { strategyOf } from '../strategies/strategy.ts';
 
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
@@ -63,7 +63,7 @@ export function describeBootstrap(sha256: string): string {
 }
 
 function describeReplacedBootstrap(input: KubeletPlanInput): string {
-  const strategy = strategyOf(input);
-  if (strategy === 'R2b') return `one-hour token for ${bootstrapRequester}`;
-  return strategy === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
+  const strategy = strategyOf(input.pins);
+  if (strategy === 'newBootstrapToken') return `one-hour token for ${bootstrapRequester}`;
+  return strategy === 'adminBootstrap' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
 }

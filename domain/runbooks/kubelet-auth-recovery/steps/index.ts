@@ -72,20 +72,30 @@ const finish = [resumeRemediators, verifyPlatform];
 
 /** The steps of each strategy, in order. A step with a `when` condition is planned only if it is needed. */
 export const stepsByStrategy: Record<KubeletStrategy, readonly KubeletStep[]> = {
-  // Approve the pending CSR.
-  R0: [...prepare, withdrawAdmin, approveCsr, ...confirm, watchRenewal, ...finish],
-  // Relink the certificate.
-  R1: [...prepare, finalizeCredentialsFirst, relink, withdrawAdmin, restart, ...confirm, ...finish],
-  // Remove cluster-admin.
-  G: [...prepare, finalizeCredentialsFirst, withdrawAdmin, restart, ...confirm, ...finish],
-  // Sign with the local CA.
-  CA: [...prepare, signCertificate, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
-  // Reuse the bootstrap token.
-  R2a: [...prepare, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
-  // New bootstrap token.
-  R2b: [...prepare, bootstrap, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
-  // Manual CSR.
-  R3: [
+  approvePendingCsr: [...prepare, withdrawAdmin, approveCsr, ...confirm, watchRenewal, ...finish],
+  relinkCertificate: [
+    ...prepare,
+    finalizeCredentialsFirst,
+    relink,
+    withdrawAdmin,
+    restart,
+    ...confirm,
+    ...finish,
+  ],
+  removeAdmin: [...prepare, finalizeCredentialsFirst, withdrawAdmin, restart, ...confirm, ...finish],
+  signWithLocalCa: [...prepare, signCertificate, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
+  reuseBootstrapToken: [...prepare, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
+  newBootstrapToken: [
+    ...prepare,
+    bootstrap,
+    withdrawAdmin,
+    restart,
+    approveCsr,
+    ...confirm,
+    watchRenewal,
+    ...finish,
+  ],
+  manualCsr: [
     ...prepare,
     finalizeCredentialsFirst,
     generateKey,
@@ -98,10 +108,16 @@ export const stepsByStrategy: Record<KubeletStrategy, readonly KubeletStep[]> = 
     watchRenewal,
     ...finish,
   ],
-  // Admin bootstrap (break-glass).
-  R4a: [...prepare, adminBootstrap, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
-  // Admin kubeconfig (break-glass). The kubelet gets its own identity in a later run.
-  R4b: [...prepare, watchTemporaryAdmin, adminKubeconfig, restart, verifyServing, resumeRemediators],
+  adminBootstrap: [...prepare, adminBootstrap, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
+  // The kubelet gets its own identity in a later run.
+  adminKubeconfig: [
+    ...prepare,
+    watchTemporaryAdmin,
+    adminKubeconfig,
+    restart,
+    verifyServing,
+    resumeRemediators,
+  ],
 };
 
 export const kubeletSteps: readonly KubeletStep[] = [...new Set(Object.values(stepsByStrategy).flat())];

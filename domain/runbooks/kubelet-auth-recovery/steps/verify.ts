@@ -4,6 +4,7 @@ import { recordsOutcome } from '../../../run/steps/kubelet.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../plan/input.ts';
 import type { KubeletParameters } from '../plan/parameters.ts';
+import { strategyOf } from '../strategies/strategy.ts';
 
 export const verify: KubeletStep = {
   id: 'verify',
@@ -70,7 +71,7 @@ export const verifyPlatform: KubeletStep = {
 export const watchTemporaryAdmin: KubeletStep = {
   id: 'follow-up',
   title: ({ pins }) =>
-    pins.rung === 'R4b'
+    strategyOf(pins) === 'adminKubeconfig'
       ? 'Start a follow-up to remove cluster-admin'
       : 'Start a follow-up to watch certificate rotation',
   text: ({ node }) => ({

@@ -14,7 +14,7 @@ import { inapplicable, type StrategyInput, type StrategyRule } from './strategy.
  * removable afterwards, which requires the secret for a long-lived bootstrap kubeconfig.
  */
 export const breakGlassStrategies = {
-  R4a: (input) => {
+  adminBootstrap: (input) => {
     const unsupported = checkRemovableAfterwards(input);
     if (unsupported) return unsupported;
     if (checkSigner(input))
@@ -24,7 +24,7 @@ export const breakGlassStrategies = {
       return inapplicable('break-glass was not requested (--break-glass)');
     return checkNotDenied(input) ?? checkNoCompetingCsrs(input) ?? checkBreakGlass(input);
   },
-  R4b: (input) => {
+  adminKubeconfig: (input) => {
     const unsupported = checkRemovableAfterwards(input);
     if (unsupported) return unsupported;
     const signer = valueOf(input.observation.signer);

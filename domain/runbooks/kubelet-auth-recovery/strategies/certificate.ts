@@ -10,7 +10,7 @@ import { inapplicable, type StrategyInput, type StrategyRule } from './strategy.
 
 /** Strategies that need no CSR: they use an existing certificate, or sign one on the node. */
 export const certificateStrategies = {
-  R1: (input) => {
+  relinkCertificate: (input) => {
     const { kubelet, target } = input;
     const kept = reusableFiles(kubelet, target.name);
     if (kept.length === 0)
@@ -19,14 +19,14 @@ export const certificateStrategies = {
       ? inapplicable('the certificate is already linked')
       : checkKubeconfigLinked(input);
   },
-  G: (input) => {
+  removeAdmin: (input) => {
     const { seen, kubelet, target } = input;
-    if (seen.class !== 'C7') return inapplicable('the kubelet has no admin credential');
+    if (seen.class !== 'wrongIdentity') return inapplicable('the kubelet has no admin credential');
     return reusableFiles(kubelet, target.name).some(({ isCurrent }) => isCurrent)
       ? checkKubeconfigLinked(input)
       : inapplicable('the kubelet has no accepted certificate of its own yet');
   },
-  CA: ({ kubelet: { issuer }, target }) => {
+  signWithLocalCa: ({ kubelet: { issuer }, target }) => {
     if (!issuer)
       return preflightFailure('EvidenceIncomplete', `could not inspect the cluster CA on ${target.name}`, []);
     if (issuer.state === 'usable') return undefined;

@@ -13,7 +13,7 @@ import {
 
 export interface StrategyChoice {
   /** Undefined if no strategy applies. */
-  rung?: KubeletStrategy;
+  strategy?: KubeletStrategy;
   /** Why each safer strategy does not apply. */
   failures: KubeletPreflightFailure[];
   /** The same reasons, each with the strategy's name. */
@@ -30,10 +30,25 @@ const rules: Record<KubeletStrategy, StrategyRule> = {
 function order({ seen, observation, request }: StrategyInput): KubeletStrategy[] {
   // Break-glass never applies here. It is listed on request, so that the refusal says why.
   if (!platformOf(observation).credentials.keepsBootstrapKubeconfig)
-    return ['R1', 'G', 'CA', 'R3', ...(request.breakGlass === true ? (['R4a', 'R4b'] as const) : [])];
+    return [
+      'relinkCertificate',
+      'removeAdmin',
+      'signWithLocalCa',
+      'manualCsr',
+      ...(request.breakGlass === true ? (['adminBootstrap', 'adminKubeconfig'] as const) : []),
+    ];
   return seen.standing === 'latent'
-    ? ['R1', 'G', 'R3', 'R2a', 'R2b']
-    : ['R0', 'R1', 'G', 'R2a', 'R2b', 'R3', 'R4a', 'R4b'];
+    ? ['relinkCertificate', 'removeAdmin', 'manualCsr', 'reuseBootstrapToken', 'newBootstrapToken']
+    : [
+        'approvePendingCsr',
+        'relinkCertificate',
+        'removeAdmin',
+        'reuseBootstrapToken',
+        'newBootstrapToken',
+        'manualCsr',
+        'adminBootstrap',
+        'adminKubeconfig',
+      ];
 }
 
 /**
@@ -44,7 +59,7 @@ export function chooseStrategy(found: StrategyInput): StrategyChoice {
   const passedOver: StrategyChoice = { failures: [], evidence: [] };
   for (const strategy of order(found)) {
     const failure = rules[strategy](found);
-    if (!failure) return { ...passedOver, rung: strategy };
+    if (!failure) return { ...passedOver, strategy };
     const fact = `"${kubeletStrategies[strategy].name}" does not apply: ${failure.because}`;
     passedOver.failures.push(failure);
     passedOver.evidence.push({ fact, source: 'strategy selection' });

@@ -12,8 +12,8 @@ import { checkPermission, inapplicable, type StrategyInput, type StrategyRule } 
 
 /** Strategies that need a CSR: the signer must be running, and cpr must have permission to approve it. */
 export const csrStrategies = {
-  R0: (input) => {
-    if (input.seen.class !== 'C1') return inapplicable('the running kubelet has no pending CSR');
+  approvePendingCsr: (input) => {
+    if (input.seen.class !== 'csrPending') return inapplicable('the running kubelet has no pending CSR');
     const waiting = csrsOf(input).filter(({ state }) => state === 'Pending').length;
     if (waiting !== 1)
       return inapplicable('several CSRs are pending, and the running kubelet can only use its newest');
@@ -21,8 +21,9 @@ export const csrStrategies = {
       return inapplicable('cluster-admin must also be removed, which requires a restart');
     return checkBootstrapReusable(input) ?? checkIssuing(input);
   },
-  R2a: (input) => checkNotDenied(input) ?? checkBootstrapReusable(input) ?? checkIssuing(input),
-  R2b: (input) =>
+  reuseBootstrapToken: (input) =>
+    checkNotDenied(input) ?? checkBootstrapReusable(input) ?? checkIssuing(input),
+  newBootstrapToken: (input) =>
     checkNotDenied(input) ??
     checkBootstrapReplaceable(input.kubelet.bootstrap) ??
     checkSigner(input) ??
@@ -30,7 +31,7 @@ export const csrStrategies = {
     checkBootstrapSecret(input) ??
     checkPermission(input, 'mintBootstrapToken') ??
     checkPermission(input, 'approveRequests'),
-  R3: (input) => {
+  manualCsr: (input) => {
     const unfit = checkNotDenied(input) ?? checkKubeconfigLinked(input) ?? checkLeaderSigns(input);
     if (unfit) return unfit;
     const permissions = valueOf(input.observation.powers);
@@ -65,7 +66,7 @@ function checkIssuing(input: StrategyInput): KubeletPreflightFailure | undefined
 
 /** A user or the signer rejected the CSR, so submitting the same request again would not help. */
 export function checkNotDenied(input: StrategyInput): KubeletPreflightFailure | undefined {
-  if (input.seen.class !== 'C2') return undefined;
+  if (input.seen.class !== 'csrNotIssued') return undefined;
   const closed = csrsOf(input).find(({ state }) => state === 'Denied' || state === 'Failed');
   if (!closed) return undefined;
   const how = closed.state === 'Denied' ? 'was denied' : 'failed';

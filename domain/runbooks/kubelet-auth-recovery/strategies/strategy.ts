@@ -8,44 +8,53 @@ import type { KubeletPreflightFailure } from '../refusals.ts';
 
 /**
  * The strategies for restoring a node's identity, safest first; see the table in
- * docs/runbooks/kubelet-auth-recovery.md. The codes are stored, but users see only the names. A description must not
+ * docs/runbooks/kubelet-auth-recovery.md. Plans store the code, and users see the name. A description must not
  * contain a period, because the plan summary strips it by pattern.
  */
 export const kubeletStrategies = {
-  R0: {
+  approvePendingCsr: {
+    code: 'R0',
     name: 'approve the pending CSR',
     description: 'approve the CSR that the running kubelet is waiting for',
   },
-  R1: {
+  relinkCertificate: {
+    code: 'R1',
     name: 'relink the certificate',
     description: 'link the valid certificate that is still on the node, then restart',
   },
-  G: {
+  removeAdmin: {
+    code: 'G',
     name: 'remove cluster-admin',
     description: 'remove cluster-admin from a kubelet that has its own certificate, then restart',
   },
-  CA: {
+  signWithLocalCa: {
+    code: 'CA',
     name: 'sign with the local CA',
     description: 'sign a new certificate with the cluster CA on the node, then restart',
   },
-  R2a: {
+  reuseBootstrapToken: {
+    code: 'R2a',
     name: 'reuse the bootstrap token',
     description: 'restart with the existing, valid bootstrap credential and approve the resulting CSR',
   },
-  R2b: {
+  newBootstrapToken: {
+    code: 'R2b',
     name: 'new bootstrap token',
     description: 'install a one-hour bootstrap credential, restart, and approve the resulting CSR',
   },
-  R3: {
+  manualCsr: {
+    code: 'R3',
     name: 'manual CSR',
     description: 'submit a CSR for a key generated on the node, and install the certificate',
   },
-  R4a: {
+  adminBootstrap: {
+    code: 'R4a',
     name: 'admin bootstrap',
     description:
       'as a break-glass measure, bootstrap with a node-local admin kubeconfig until the kubelet has a certificate',
   },
-  R4b: {
+  adminKubeconfig: {
+    code: 'R4b',
     name: 'admin kubeconfig',
     description:
       'as a break-glass measure, run the kubelet with a node-local admin kubeconfig until certificates can be signed again',
@@ -54,20 +63,28 @@ export const kubeletStrategies = {
 
 export type KubeletStrategy = keyof typeof kubeletStrategies;
 
+export type StrategyCode = (typeof kubeletStrategies)[KubeletStrategy]['code'];
+
+/** Plans store the strategy's code under the key `rung`. Those of the first release have none, and only one strategy. */
+export function strategyOf({ rung = 'R2b' }: { rung?: StrategyCode | undefined }): KubeletStrategy {
+  const strategies = Object.keys(kubeletStrategies) as KubeletStrategy[];
+  return strategies.find((strategy) => kubeletStrategies[strategy].code === rung)!;
+}
+
 /** The credential the kubelet uses next: its own certificate, or its bootstrap credential to request one. */
 export type NextCredential = 'certificate' | 'bootstrap';
 
 /** The credential that the API server must accept just before the kubelet loses its others. Undefined: no check. */
 export const nextCredentials: Record<KubeletStrategy, NextCredential | undefined> = {
-  R0: undefined,
-  R1: 'certificate',
-  G: 'certificate',
-  CA: 'certificate',
-  R2a: 'bootstrap',
-  R2b: 'bootstrap',
-  R3: 'certificate',
-  R4a: 'bootstrap',
-  R4b: undefined,
+  approvePendingCsr: undefined,
+  relinkCertificate: 'certificate',
+  removeAdmin: 'certificate',
+  signWithLocalCa: 'certificate',
+  reuseBootstrapToken: 'bootstrap',
+  newBootstrapToken: 'bootstrap',
+  manualCsr: 'certificate',
+  adminBootstrap: 'bootstrap',
+  adminKubeconfig: undefined,
 };
 
 /** The input for deciding whether a strategy applies. */

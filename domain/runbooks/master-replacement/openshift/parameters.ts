@@ -1,4 +1,5 @@
 import type { MasterEntry } from '../../../cluster/master-entry.ts';
+import { ifDefined } from '../../../if-defined.ts';
 import type { GoalParameters } from '../../../run/etcd/parameters.ts';
 import type { ReplacementParameters } from '../parameters.ts';
 import type { MachineRef, NamedNode } from './observation.ts';
@@ -38,7 +39,7 @@ export function entryOf({ pins: { old, target }, node: { name, internalIps } }: 
   const { address, apiPort, sshHost } = old.entry;
   return {
     address: internalIps.includes(address) ? address : internalIps[0]!,
-    ...(apiPort !== undefined && { apiPort }),
+    ...ifDefined({ apiPort }),
     ...(sshHost !== undefined && name === target.node && { sshHost }),
   };
 }

@@ -103,9 +103,11 @@ describe('the installation of a master', { concurrency: 2 }, () => {
     };
     assert.match(decide('master-1').because, /master-1, .*kube-apiserver.yaml is not valid YAML/);
     assert.deepEqual(
-      [decide('fake'), decide('master-2'), decide('master-1', { ignoresManifests: true })].map(
-        ({ kind }) => kind,
-      ),
+      [
+        decide('fake'),
+        decide('master-2'),
+        decide('master-1', { installation: { ignoresManifests: true } }),
+      ].map(({ kind }) => kind),
       ['refuse', 'proceed', 'proceed'],
     );
   });

@@ -30,32 +30,37 @@ const admin = { commonName: 'system:admin', organizations: ['system:masters'] };
 
 /** Each case is the incident with one change. */
 const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
-  ['nothing else is changed', 'C5', 'lost', () => {}],
+  ['nothing else is changed', 'bootstrapRejected', 'lost', () => {}],
   [
     'the symlink is dangling',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { state: 'dangling', target: 'x.pem' }),
   ],
   [
     'the certificate has expired',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...expired }),
   ],
   [
     'the bootstrap kubeconfig is missing',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (kubelet) => (kubelet.bootstrap = { file: { state: 'missing' }, accepted: 'unknown', detail: '' }),
   ],
   [
     'the bootstrap kubeconfig cannot be parsed',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (kubelet) => (kubelet.bootstrap.file = { state: 'unreadable', detail: 'yaml' }),
   ],
-  ['the bootstrap credential is valid', 'C4', 'lost', (kubelet) => (kubelet.bootstrap.accepted = 'yes')],
+  [
+    'the bootstrap credential is valid',
+    'certificateUnusable',
+    'lost',
+    (kubelet) => (kubelet.bootstrap.accepted = 'yes'),
+  ],
   [
     'the validity of the bootstrap credential is unknown',
     undefined,
@@ -64,7 +69,7 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ],
   [
     'the credential cannot be checked because the API is unreachable from the node',
-    'C8',
+    'hostFault',
     'ailing',
     (kubelet) => {
       kubelet.bootstrap.accepted = 'unknown';
@@ -73,56 +78,56 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ],
   [
     'its CSR is pending',
-    'C1',
+    'csrPending',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1')], '')),
   ],
   [
     'a CSR from an earlier kubelet process is pending',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (_, observation) =>
       (observation.csrs = known([kubeletCsr('master-1', { createdAt: secondsAfter(observedAt, -130) })], '')),
   ],
   [
     'the CSR of another node is pending',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-2')], '')),
   ],
   [
     'its CSR is approved but not issued',
-    'C2',
+    'csrNotIssued',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1', { state: 'Approved' })], '')),
   ],
   [
     'its CSR was denied',
-    'C2',
+    'csrNotIssued',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1', { state: 'Denied' })], '')),
   ],
   [
     'the file is corrupt',
-    'C6',
+    'certificateCorrupt',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: 'no PEM' }),
   ],
   [
     'the file is not a symlink',
-    'C6',
+    'certificateCorrupt',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid, isSymlink: false }),
   ],
   [
     'the certificate is an admin certificate',
-    'C7',
+    'wrongIdentity',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...admin, ...valid }),
   ],
   [
     'the certificate is the node’s but includes system:masters',
-    'C7',
+    'wrongIdentity',
     'lost',
     (kubelet) =>
       (kubelet.clientCertificate = {
@@ -134,13 +139,13 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ],
   [
     'the certificate is valid',
-    'C0',
+    'notAuthentication',
     'ailing',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid }),
   ],
   [
     'the certificate is valid but the API server’s certificate is not trusted',
-    'C8',
+    'hostFault',
     'ailing',
     (kubelet) => {
       kubelet.clientCertificate = { ...own, ...itself, ...valid };
@@ -149,17 +154,22 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ],
   [
     'the clock is ten minutes ahead',
-    'C8',
+    'hostFault',
     'ailing',
     (kubelet) => (kubelet.nodeTime = secondsAfter(observedAt, 600)),
   ],
-  ['the node’s time is invalid', 'C8', 'ailing', (kubelet) => (kubelet.nodeTime = 'yesterday')],
-  ['the disk is read-only', 'C8', 'ailing', (kubelet) => (kubelet.disk.writable = false)],
-  ['the kubelet is stopped', 'C5', 'lost', (kubelet) => (kubelet.unit.activeState = 'inactive')],
-  ['the kubelet has failed', 'C5', 'lost', (kubelet) => (kubelet.unit.activeState = 'failed')],
+  ['the node’s time is invalid', 'hostFault', 'ailing', (kubelet) => (kubelet.nodeTime = 'yesterday')],
+  ['the disk is read-only', 'hostFault', 'ailing', (kubelet) => (kubelet.disk.writable = false)],
+  [
+    'the kubelet is stopped',
+    'bootstrapRejected',
+    'lost',
+    (kubelet) => (kubelet.unit.activeState = 'inactive'),
+  ],
+  ['the kubelet has failed', 'bootstrapRejected', 'lost', (kubelet) => (kubelet.unit.activeState = 'failed')],
   [
     'systemd is about to restart it',
-    'C5',
+    'bootstrapRejected',
     'lost',
     (kubelet) => (kubelet.unit = { ...kubelet.unit, activeState: 'activating', subState: 'auto-restart' }),
   ],
@@ -183,47 +193,47 @@ for (const [name, expected, standing, change] of broken) {
 
 /** Each case is a healthy master with one change. */
 const working: [string, KubeletClass, KubeletStatus, Change][] = [
-  ['nothing is wrong', 'C0', 'healthy', () => {}],
+  ['nothing is wrong', 'notAuthentication', 'healthy', () => {}],
   [
     'the file is missing from the disk',
-    'C3',
+    'linkMissing',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { state: 'missing' }),
   ],
   [
     'the file is not a symlink',
-    'C6',
+    'certificateCorrupt',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid, isSymlink: false }),
   ],
   [
     'it authenticates as an admin',
-    'C7',
+    'wrongIdentity',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...admin, ...valid }),
   ],
   [
     'a mirror pod is missing',
-    'C0',
+    'notAuthentication',
     'ailing',
     (_, observation) => (masterOf(observation, 'master-1').mirrorPods = known([], '')),
   ],
   [
     'its mirror pods cannot be read',
-    'C0',
+    'notAuthentication',
     'ailing',
     (_, observation) => (masterOf(observation, 'master-1').mirrorPods = unknown('403', '')),
   ],
-  ['no manifest was found', 'C0', 'ailing', (kubelet) => (kubelet.manifests = [])],
+  ['no manifest was found', 'notAuthentication', 'ailing', (kubelet) => (kubelet.manifests = [])],
   [
     'its Node is not Ready',
-    'C0',
+    'notAuthentication',
     'ailing',
     (_, observation) => (nodeOf(observation, 'master-1').ready = 'False'),
   ],
   [
     'it started after its last renewal',
-    'C0',
+    'notAuthentication',
     'healthy',
     (kubelet) => (kubelet.unit.startedAt = secondsAfter(observedAt, -1)),
   ],
@@ -245,7 +255,7 @@ test('a Lease renewed by the previous kubelet process does not show that this pr
   kubelet.clientFiles = [];
   kubelet.bootstrap.accepted = 'rejected';
   kubelet.unit.startedAt = secondsAfter(observedAt, -2);
-  assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'C5');
+  assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'bootstrapRejected');
 });
 
 test('a kubelet that starts with another node’s certificate is lost immediately, before its Lease expires', () => {
@@ -272,7 +282,7 @@ test('the running kubelet’s CSR is found despite clock skew on its node', () =
       );
       return classify(masterOf(observation, 'master-1'), observation).class;
     };
-    assert.deepEqual([seen(100), seen(140)], ['C1', 'C4'], `${aheadS} s`);
+    assert.deepEqual([seen(100), seen(140)], ['csrPending', 'certificateUnusable'], `${aheadS} s`);
   }
 });
 
@@ -284,5 +294,5 @@ test('the running kubelet’s CSR is found by the API server’s clock, even if 
   const createdAt = secondsAfter(observedAt, -300);
   kubelet.unit.startedAt = secondsAfter(observedAt, -120);
   observation.csrs = known([kubeletCsr('master-1', { createdAt })], '');
-  assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'C1');
+  assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'csrPending');
 });

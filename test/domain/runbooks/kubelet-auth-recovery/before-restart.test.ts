@@ -77,9 +77,12 @@ describe('the kubelet restart', () => {
   it('is allowed without a signer if the strategy does not need one', () => {
     const seen = incidentOn('master-1');
     if (seen.signer.known) seen.signer.value.alive = false;
-    assert.equal(checkBeforeRestart(seen, 'master-1', 'R4b'), undefined);
-    assert.equal(checkBeforeRestart(seen, 'master-1', 'R1'), undefined);
-    assert.match(checkBeforeRestart(seen, 'master-1', 'R4a') ?? '', /certificates cannot be signed/);
+    assert.equal(checkBeforeRestart(seen, 'master-1', 'adminKubeconfig'), undefined);
+    assert.equal(checkBeforeRestart(seen, 'master-1', 'relinkCertificate'), undefined);
+    assert.match(
+      checkBeforeRestart(seen, 'master-1', 'adminBootstrap') ?? '',
+      /certificates cannot be signed/,
+    );
   });
 
   for (const [what, change, sentence] of faults) {
@@ -96,26 +99,32 @@ function withoutSigner(): Observation {
 }
 
 describe('temporary cluster-admin', () => {
-  it('is granted to a kubelet that is still lost, without a signer (R4b) or with one (R4a)', () => {
-    assert.equal(checkBeforeBreakGlass(withoutSigner(), 'master-1', 'R4b'), undefined);
-    assert.equal(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4a'), undefined);
+  it('is granted to a kubelet that is still lost, without a signer or with one', () => {
+    assert.equal(checkBeforeBreakGlass(withoutSigner(), 'master-1', 'adminKubeconfig'), undefined);
+    assert.equal(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'adminBootstrap'), undefined);
   });
 
   it('is refused for a kubelet that has recovered or cannot be inspected', () => {
-    assert.match(checkBeforeBreakGlass(healthyObservation(), 'master-1', 'R4a') ?? '', /no longer needed/);
+    assert.match(
+      checkBeforeBreakGlass(healthyObservation(), 'master-1', 'adminBootstrap') ?? '',
+      /no longer needed/,
+    );
     const uninspected = withoutSigner();
     masterOf(uninspected, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
-    assert.match(checkBeforeBreakGlass(uninspected, 'master-1', 'R4b') ?? '', /could not be inspected/);
+    assert.match(
+      checkBeforeBreakGlass(uninspected, 'master-1', 'adminKubeconfig') ?? '',
+      /could not be inspected/,
+    );
   });
 
   it('is refused as the kubelet’s kubeconfig if the signer is running or its status is unknown', () => {
     assert.match(
-      checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4b') ?? '',
+      checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'adminKubeconfig') ?? '',
       /the certificate signer is running again/,
     );
     const unknownSigner = { ...incidentOn('master-1'), signer: unknown('timed out', 'GET leases') };
     assert.match(
-      checkBeforeBreakGlass(unknownSigner, 'master-1', 'R4b') ?? '',
+      checkBeforeBreakGlass(unknownSigner, 'master-1', 'adminKubeconfig') ?? '',
       /could not determine whether the certificate signer is running/,
     );
   });
@@ -124,6 +133,6 @@ describe('temporary cluster-admin', () => {
     const seen = withoutSigner();
     const { etcd } = masterOf(seen, 'master-2');
     if (etcd.known) etcd.value.healthy = false;
-    assert.match(checkBeforeBreakGlass(seen, 'master-1', 'R4b') ?? '', /etcd member on master-2/);
+    assert.match(checkBeforeBreakGlass(seen, 'master-1', 'adminKubeconfig') ?? '', /etcd member on master-2/);
   });
 });

@@ -7,6 +7,7 @@ import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { verifyFinalized } from '../../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
+import { strategyOf } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { decide } from '../../../support/decisions.ts';
 import { crashLoop, withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
 import { older, present } from '../../../support/kubelet/strategies.ts';
@@ -71,40 +72,46 @@ for (const [what, ...changes] of [
 }
 
 const faults: [string, string, RegExp, ...Change[]][] = [
-  ['a lost certificate', 'lost C5', /is missing, and a kubeadm node keeps no bootstrap/, down, missing],
+  [
+    'a lost certificate',
+    'lost bootstrapRejected',
+    /is missing, and a kubeadm node keeps no bootstrap/,
+    down,
+    missing,
+  ],
   [
     'an expired certificate',
-    'lost C5',
+    'lost bootstrapRejected',
     /is expired/,
     down,
     (kubelet) => (kubelet.clientCertificate = present({ notAfter: observedAt })),
   ],
   [
     'a corrupt certificate',
-    'lost C6',
+    'lost certificateCorrupt',
     /is corrupt/,
     down,
     (kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: '' }),
   ],
   [
     'a lost kubelet.conf',
-    'lost C5',
+    'lost bootstrapRejected',
     /kubelet\.conf is missing/,
     down,
     (kubelet) => (kubelet.kubeconfig = { state: 'missing' }),
   ],
   [
     'an expired embedded certificate',
-    'lost C5',
+    'lost bootstrapRejected',
     /embedded in .*kubelet\.conf and expired/,
     down,
     embedded(-1),
   ],
-  ['a certificate that is only in memory', 'latent C3', /still works/, missing],
-  ['an embedded certificate that expires soon', 'latent C3', /not rotated/, embedded(29)],
+  ['a certificate that is only in memory', 'latent linkMissing', /still works/, missing],
+  ['an embedded certificate that expires soon', 'latent linkMissing', /not rotated/, embedded(29)],
   [
     'a copy of admin.conf',
-    'latent C7',
+    'latent wrongIdentity',
     /kubeadm:cluster-admins/,
     embedded(200, 'kubernetes-admin', 'kubeadm:cluster-admins'),
   ],
@@ -144,8 +151,8 @@ test('the plan changes kubelet.conf only if it does not reference the rotated fi
 const kept: Change = (kubelet) => (kubelet.clientFiles = [older]);
 
 test('a valid certificate on the node is relinked, unless kubelet.conf would not use it', () => {
-  assert.equal(planOn(observe(down, missing, kept)).pins.rung, 'R1');
-  assert.equal(planOn(observe(down, missing, kept, embedded(-1))).pins.rung, 'CA');
+  assert.equal(strategyOf(planOn(observe(down, missing, kept)).pins), 'relinkCertificate');
+  assert.equal(strategyOf(planOn(observe(down, missing, kept, embedded(-1))).pins), 'signWithLocalCa');
 });
 
 test('cluster-admin is removed from the certificate directory and the bootstrap kubeconfig', () => {
@@ -160,7 +167,7 @@ test('cluster-admin is removed from the certificate directory and the bootstrap 
 
 test('without the CA key, a CSR is used only if the leading controller manager signs', () => {
   const { pins, steps } = planOn(observe(down, missing, external));
-  assert.equal(pins.rung, 'R3');
+  assert.equal(strategyOf(pins), 'manualCsr');
   assert.ok(!steps.some(({ id }) => id === 'graduate'));
   const unsigned = observe(
     down,

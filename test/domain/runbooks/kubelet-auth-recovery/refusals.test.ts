@@ -173,7 +173,7 @@ const refused: [string, string, Change][] = [
       (observation.csrs = known([kubeletCsr('master-1'), kubeletCsr('master-1', { uid: 'other' })], '')),
   ],
   [
-    'its CSR was denied (C2)',
+    'its CSR was denied',
     'ClassNotSupported',
     (observation, kubelet) => {
       forbidCsrCreation(observation);

@@ -4,6 +4,7 @@ import { classify } from '../../../../domain/cluster/kubelet/classification/clas
 import type { Kubeconfig, KubeletEvidence, Observation } from '../../../../domain/cluster/observation.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { strategyOf } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { decide } from '../../../support/decisions.ts';
 import { adminSubject } from '../../../support/kubelet/strategies.ts';
 import { healthyObservation, kubeletOf, masterOf, server } from '../../../support/observations.ts';
@@ -19,21 +20,21 @@ function latent(change: (kubelet: KubeletEvidence, observation: Observation) => 
   return { kind, plan: planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan) };
 }
 
-test('a certificate deleted while the kubelet is running is replaced before the restart (R3)', () => {
+test('a certificate deleted while the kubelet is running is replaced before the restart', () => {
   const { kind, plan } = latent((kubelet) => {
     kubelet.clientCertificate = { state: 'missing' };
     kubelet.clientFiles = [];
   });
   const ids = plan.steps.map(({ id }) => id);
-  assert.deepEqual([kind, plan.pins.rung], ['C3', 'R3']);
+  assert.deepEqual([kind, strategyOf(plan.pins)], ['linkMissing', 'manualCsr']);
   assert.ok(ids.indexOf('install-certificate') < ids.indexOf('restart'));
 });
 
-test('a regular file in place of the symlink is relinked (R1)', () => {
+test('a regular file in place of the symlink is relinked', () => {
   const { kind, plan } = latent((kubelet) => {
     if (kubelet.clientCertificate.state === 'present') kubelet.clientCertificate.isSymlink = false;
   });
-  assert.deepEqual([kind, plan.pins.rung], ['C6', 'R1']);
+  assert.deepEqual([kind, strategyOf(plan.pins)], ['certificateCorrupt', 'relinkCertificate']);
 });
 
 /** The admin kubeconfig that the manual fix in the original incident left behind. */
@@ -54,7 +55,7 @@ test('a manual fix is completed by removing cluster-admin, which is the point of
       '/var/lib/kubelet/pki/kubelet-client-2026.pem',
     ];
   });
-  assert.deepEqual([kind, plan.pins.rung, plan.pins.server], ['C7', 'G', server]);
+  assert.deepEqual([kind, strategyOf(plan.pins), plan.pins.server], ['wrongIdentity', 'removeAdmin', server]);
   assert.equal(plan.pins.source, '/etc/kubernetes/kubeconfig');
   assert.deepEqual(
     plan.steps.map(({ id }) => id),
@@ -70,7 +71,7 @@ test('a missing kubeconfig is regenerated first, even if cluster-admin is only i
     kubelet.bootstrap.tokenSubject = 'system:admin';
   });
   const ids = plan.steps.map(({ id }) => id);
-  assert.deepEqual([kind, plan.pins.rung], ['C7', 'G']);
+  assert.deepEqual([kind, strategyOf(plan.pins)], ['wrongIdentity', 'removeAdmin']);
   assert.deepEqual(ids.slice(0, 3), ['backup', 'graduate', 'restart']);
 });
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { strategyOf } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { type Change, decide, decisionOn } from '../../../support/decisions.ts';
 import {
   acceptBootstrap,
@@ -53,7 +54,7 @@ const unusableCertificates: [string, Change][] = [
 
 for (const [what, change] of unusableCertificates) {
   test(`${what} is not linked`, () => {
-    assert.notEqual(planFor(change).pins.rung, 'R1');
+    assert.notEqual(strategyOf(planFor(change).pins), 'relinkCertificate');
   });
 }
 
@@ -87,13 +88,13 @@ for (const [what, change] of noBreakGlass) {
 }
 
 test('no riskier strategy overrides a denied CSR', () => {
-  for (const strategy of ['R3', 'R4a']) {
+  for (const strategy of ['manualCsr', 'adminBootstrap']) {
     const observation = incidentOn('master-1');
     const kubelet = kubeletOf(observation, 'master-1');
     acceptBootstrap(kubelet);
     kubelet.adminKubeconfigs = [adminFile];
     observation.csrs = known([request({ state: 'Denied' })], '');
-    if (strategy === 'R3') noSecret(observation);
+    if (strategy === 'manualCsr') noSecret(observation);
     const decision = decisionOn(observation);
     decision.request.breakGlass = true;
     const verdict = decide(observation, decision);
@@ -124,7 +125,7 @@ test('a break-glass step names system:masters, and is never proposed if a safer 
     kubelet.adminKubeconfigs = [adminFile];
     decision.request.breakGlass = true;
   });
-  assert.equal(safe.pins.rung, 'R2b');
+  assert.equal(strategyOf(safe.pins), 'newBootstrapToken');
 });
 
 test('of three lost masters, the first recoverable one is chosen, and the plan names the others', () => {
@@ -143,8 +144,8 @@ test('with three lost masters and no signer, the first is granted cluster-admin 
   const verdict = decide(observation);
   assert.ok(verdict.kind === 'proceed', verdict.because);
   assert.deepEqual(
-    [verdict.plan.target, planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan).pins.rung],
-    ['master-0', 'R4b'],
+    [verdict.plan.target, strategyOf(planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan).pins)],
+    ['master-0', 'adminKubeconfig'],
   );
 });
 

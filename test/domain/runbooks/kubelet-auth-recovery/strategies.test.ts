@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import {
   type KubeletClass,
-  kubeletClassNames,
+  kubeletClasses,
 } from '../../../../domain/cluster/kubelet/classification/classes.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
@@ -12,6 +12,7 @@ import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recov
 import {
   kubeletStrategies,
   type KubeletStrategy,
+  strategyOf,
 } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { type Change, decideChanged } from '../../../support/decisions.ts';
 import {
@@ -37,8 +38,8 @@ import { assertRollbackMatchesPlan } from '../../../support/procedures.ts';
 const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   [
     'its only CSR is pending approval',
-    'C1',
-    'R0',
+    'csrPending',
+    'approvePendingCsr',
     ['backup', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (observation, kubelet) => {
       acceptBootstrap(kubelet);
@@ -47,8 +48,8 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'it submitted a second CSR while waiting',
-    'C1',
-    'R2a',
+    'csrPending',
+    'reuseBootstrapToken',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (observation, kubelet) => {
       acceptBootstrap(kubelet);
@@ -57,15 +58,15 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'a CSR is pending, but the kubelet’s credential is rejected',
-    'C1',
-    'R2b',
+    'csrPending',
+    'newBootstrapToken',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (observation) => (observation.csrs = known([request()], '')),
   ],
   [
     'its CSR was approved long ago and never issued',
-    'C2',
-    'R2a',
+    'csrNotIssued',
+    'reuseBootstrapToken',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (observation, kubelet) => {
       acceptBootstrap(kubelet);
@@ -78,22 +79,22 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'a valid certificate is still in the same directory',
-    'C3',
-    'R1',
+    'linkMissing',
+    'relinkCertificate',
     ['backup', 'relink', 'restart', 'verify', 'graduate', 'verify-graduated'],
     (_, kubelet) => (kubelet.clientFiles = [older]),
   ],
   [
     'the bootstrap credential is valid',
-    'C4',
-    'R2a',
+    'certificateUnusable',
+    'reuseBootstrapToken',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (_, kubelet) => acceptBootstrap(kubelet),
   ],
   [
     'the bootstrap credential is a valid client certificate, as in current installations',
-    'C4',
-    'R2a',
+    'certificateUnusable',
+    'reuseBootstrapToken',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (_, kubelet) => {
       acceptBootstrap(kubelet);
@@ -110,22 +111,22 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'there is no kubeconfig, and the bootstrap kubeconfig names the server',
-    'C5',
-    'R2b',
+    'bootstrapRejected',
+    'newBootstrapToken',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (_, kubelet) => (kubelet.kubeconfig = { state: 'missing' }),
   ],
   [
     'the file is corrupt',
-    'C6',
-    'R2b',
+    'certificateCorrupt',
+    'newBootstrapToken',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (_, kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: 'no private key in it' }),
   ],
   [
     'the certificate is signed by a CA that the API server does not trust',
-    'C6',
-    'R2b',
+    'certificateCorrupt',
+    'newBootstrapToken',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (_, kubelet) => {
       kubelet.clientCertificate = present();
@@ -135,8 +136,8 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'the certificate belongs to another node',
-    'C7',
-    'R2a',
+    'wrongIdentity',
+    'reuseBootstrapToken',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (_, kubelet) => {
       acceptBootstrap(kubelet);
@@ -146,8 +147,8 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'the bootstrap secret is gone, and cpr can create a CSR for the node',
-    'C5',
-    'R3',
+    'bootstrapRejected',
+    'manualCsr',
     [
       'backup',
       'make-key',
@@ -163,8 +164,8 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'cpr cannot approve CSRs, and break-glass was requested',
-    'C5',
-    'R4a',
+    'bootstrapRejected',
+    'adminBootstrap',
     ['backup', 'admin-bootstrap', 'restart', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (observation, kubelet, decision) => {
       if (observation.powers.known) observation.powers.value.approveRequests = false;
@@ -174,8 +175,8 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   ],
   [
     'the signer is down, and break-glass was requested',
-    'C5',
-    'R4b',
+    'bootstrapRejected',
+    'adminKubeconfig',
     ['backup', 'follow-up', 'admin-kubeconfig', 'restart', 'verify-serving'],
     (observation, kubelet, decision) => {
       noSigner(observation);
@@ -187,23 +188,23 @@ const cases: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
 
 /** In these cases the planned CSR belongs to a kubelet process that has exited an hour later. */
 const needsNewApproval: Record<string, KubeletStrategy> = {
-  'a CSR is pending, but the kubelet’s credential is rejected': 'R2b',
-  'its CSR was approved long ago and never issued': 'R0',
+  'a CSR is pending, but the kubelet’s credential is rejected': 'newBootstrapToken',
+  'its CSR was approved long ago and never issued': 'approvePendingCsr',
 };
 
 for (const [what, kind, strategy, steps, change] of cases) {
   test(`${kind}, ${what}: strategy ${strategy}`, () => {
     const plan = planFor(change);
-    assert.equal(plan.pins.rung, strategy);
+    assert.equal(strategyOf(plan.pins), strategy);
     assert.deepEqual(
       plan.steps.map(({ id }) => id),
       steps,
     );
-    const names = `(fault class: ${kubeletClassNames[kind]}). Strategy "${kubeletStrategies[strategy].name}": `;
+    const names = `(fault class: ${kubeletClasses[kind].name}). Strategy "${kubeletStrategies[strategy].name}": `;
     assert.ok(plan.because.includes(names), plan.because);
     const points = plan.steps.filter(({ pointOfNoReturn }) => pointOfNoReturn);
     // Approving a CSR removes nothing that an abort would have to restore.
-    assert.equal(points.length, strategy === 'R0' ? 0 : 1);
+    assert.equal(points.length, strategy === 'approvePendingCsr' ? 0 : 1);
     assertRollbackMatchesPlan(plan);
   });
 
@@ -215,7 +216,10 @@ for (const [what, kind, strategy, steps, change] of cases) {
     });
     assert.ok(verdict.kind === 'proceed', verdict.because);
     assert.equal(verdict.digest !== digestOf(planFor(change)), newStrategy !== undefined);
-    assert.equal(planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan).pins.rung, newStrategy ?? strategy);
+    assert.equal(
+      strategyOf(planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan).pins),
+      newStrategy ?? strategy,
+    );
   });
 }
 
@@ -240,12 +244,15 @@ function hourLater(decision: KubeletDecision): void {
   Object.assign(decision, { observation: later, now: later.at });
 }
 
-test('R4a takes the CA from the admin kubeconfig if it replaces the source file', () => {
+test('adminBootstrap takes the CA from the admin kubeconfig if it replaces the source file', () => {
   const { pins } = planFor((observation, kubelet, decision) => {
     if (observation.powers.known) observation.powers.value.approveRequests = false;
     kubelet.kubeconfig = { state: 'missing' };
     kubelet.adminKubeconfigs = [{ ...adminFile, caSha256: 'cb'.repeat(32) }];
     decision.request.breakGlass = true;
   });
-  assert.deepEqual([pins.rung, pins.source, pins.caSha256], ['R4a', adminFile.path, 'cb'.repeat(32)]);
+  assert.deepEqual(
+    [strategyOf(pins), pins.source, pins.caSha256],
+    ['adminBootstrap', adminFile.path, 'cb'.repeat(32)],
+  );
 });

@@ -6,6 +6,7 @@ import { planOf } from '../../../../domain/run/plan.ts';
 import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import { followUpWorkflowId } from '../../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { strategyOf } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import type { KubeletAuthRecovery } from '../../../../workflows/kubelet-auth-recovery/workflow.ts';
 import { type FollowUpState, followUpStateQuery, runbookQueue } from '../../../../workflows/messages.ts';
 import type { KubeletFollowUp } from '../../../../workflows/watchdogs/kubelet-follow-up.ts';
@@ -84,8 +85,8 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     );
     assert.ok(state.plan?.runbook === 'KubeletAuthRecovery');
     assert.deepEqual(
-      [state.plan.target, planOf<KubeletPlan>('KubeletAuthRecovery', state.plan).pins.rung],
-      [node, 'G'],
+      [state.plan.target, strategyOf(planOf<KubeletPlan>('KubeletAuthRecovery', state.plan).pins)],
+      [node, 'removeAdmin'],
     );
     await recordHistory(handleOf('lent'), 'kubelet-follow-up');
   });

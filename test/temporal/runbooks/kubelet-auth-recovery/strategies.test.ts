@@ -15,7 +15,7 @@ import { serveClusters } from '../../support/served-clusters.ts';
 const node = 'master-1';
 
 interface StrategyCase {
-  rung: string;
+  strategy: string;
   what: string;
   change: (cluster: TestCluster) => void;
   effects: string[];
@@ -34,7 +34,7 @@ function setValidBootstrap(cluster: TestCluster): void {
 
 const strategyCases: StrategyCase[] = [
   {
-    rung: 'R0',
+    strategy: 'approvePendingCsr',
     what: 'the kubelet’s pending CSR is approved, and nothing is restarted',
     change: (cluster) => {
       setValidBootstrap(cluster);
@@ -43,25 +43,25 @@ const strategyCases: StrategyCase[] = [
     effects: ['backup', 'approve uid-csr-1'],
   },
   {
-    rung: 'R1',
+    strategy: 'relinkCertificate',
     what: 'the certificate still on the node is relinked, then a long-lived bootstrap kubeconfig is installed',
     change: (cluster) => (nodeIn(cluster, node).kept = true),
     effects: ['backup', 'relink', 'restart', 'graduate'],
   },
   {
-    rung: 'R2a',
+    strategy: 'reuseBootstrapToken',
     what: 'the kubelet is restarted with its existing bootstrap token',
     change: setValidBootstrap,
     effects: ['backup', 'restart', 'approve uid-csr-1'],
   },
   {
-    rung: 'R3',
+    strategy: 'manualCsr',
     what: 'a manual CSR is submitted for the kubelet, and approved by its key',
     change: (cluster) => (cluster.bootstrapSecret = false),
     effects: ['backup', 'make key', 'file', 'approve uid-kar', 'install certificate', 'restart'],
   },
   {
-    rung: 'R4a',
+    strategy: 'adminBootstrap',
     what: 'the kubelet has temporary cluster-admin only until it has a certificate',
     change: (cluster) => (cluster.mayApprove = false),
     effects: ['backup', 'lend admin', 'restart', 'graduate'],
@@ -71,19 +71,19 @@ const strategyCases: StrategyCase[] = [
 
 describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   const names = [
-    ...strategyCases.map(({ rung }) => `rung-${rung.toLowerCase()}`),
-    'rung-r4b',
-    'rung-g',
-    'rung-late',
-    'rung-an-hour',
-    'rung-requests-gone',
+    ...strategyCases.map(({ strategy }) => `strategy-${strategy.toLowerCase()}`),
+    'admin-kubeconfig',
+    'remove-admin',
+    'strategy-late',
+    'strategy-an-hour',
+    'strategy-requests-gone',
     'c9',
   ];
   const recoveries = serveClusters(names);
 
-  for (const { rung, what, change, effects, breakGlass } of strategyCases) {
-    it(`${rung}: ${what}`, async () => {
-      const simulator = recoveries.host(brokenCluster(`rung-${rung.toLowerCase()}`, twoApprovals));
+  for (const { strategy, what, change, effects, breakGlass } of strategyCases) {
+    it(`${strategy}: ${what}`, async () => {
+      const simulator = recoveries.host(brokenCluster(`strategy-${strategy.toLowerCase()}`, twoApprovals));
       change(simulator.cluster);
       const recovery = await recoveries.start(simulator.cluster, breakGlass ? { breakGlass } : {});
       await approve(recovery);
@@ -98,8 +98,8 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     });
   }
 
-  it('R4b: while the certificate signer is down, two people approve temporary cluster-admin; the run requires follow-up, and a later run removes it', async () => {
-    const simulator = recoveries.host(brokenCluster('rung-r4b', twoApprovals));
+  it('adminKubeconfig: while the certificate signer is down, two people approve temporary cluster-admin; the run requires follow-up, and a later run removes it', async () => {
+    const simulator = recoveries.host(brokenCluster('admin-kubeconfig', twoApprovals));
     simulator.cluster.signerAlive = false;
     const recovery = await recoveries.start(simulator.cluster, { breakGlass: true });
     await approve(recovery);
@@ -108,7 +108,7 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     assert.equal(outcome.status, 'owed', outcome.sentence);
     assert.match(outcome.sentence, /with temporary cluster-admin \(system:masters\)/);
     await recordHistory(recovery, 'kubelet-owed');
-    assert.equal(outcome.owed?.keptBy, `workflow follow-up/rung-r4b/${node}`);
+    assert.equal(outcome.owed?.keptBy, `workflow follow-up/admin-kubeconfig/${node}`);
     assert.deepEqual(Object.values(nodeIn(simulator.cluster, node).concluded), ['left owing']);
     assertEffects(simulator, ['backup', 'lend admin', 'restart']);
     assert.equal(kubeletStatus(simulator.cluster), 'latent');
@@ -125,8 +125,8 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     assert.equal(kubeletStatus(simulator.cluster), 'healthy');
   });
 
-  it('R0 blocks and approves nothing when a second CSR appears just before the approval', async () => {
-    const simulator = recoveries.host(brokenCluster('rung-late'));
+  it('approvePendingCsr blocks and approves nothing when a second CSR appears just before the approval', async () => {
+    const simulator = recoveries.host(brokenCluster('strategy-late'));
     setValidBootstrap(simulator.cluster);
     simulator.cluster.csrs.push(newCsr(simulator.cluster, node));
     simulator.before('noteWaitingRequest', 1, (cluster) => cluster.csrs.push(newCsr(cluster, node)));
@@ -148,8 +148,8 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
   });
 
-  it('R0 approves the newest CSR when the plan is approved an hour late and the kubelet has restarted since', async () => {
-    const simulator = recoveries.host(brokenCluster('rung-an-hour'));
+  it('approvePendingCsr approves the newest CSR when the plan is approved an hour late and the kubelet has restarted since', async () => {
+    const simulator = recoveries.host(brokenCluster('strategy-an-hour'));
     const { cluster } = simulator;
     setValidBootstrap(cluster);
     const hourAgo = Date.now() - 3_600_000;
@@ -163,8 +163,8 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     assert.equal(cluster.csrs.filter(({ state }) => state === 'Approved').length, 1);
   });
 
-  it('R3: when Kubernetes has deleted the CSR while a step was blocked, a retry resubmits it', async () => {
-    const simulator = recoveries.host(brokenCluster('rung-requests-gone'));
+  it('manualCsr: when Kubernetes has deleted the CSR while a step was blocked, a retry resubmits it', async () => {
+    const simulator = recoveries.host(brokenCluster('strategy-requests-gone'));
     const { cluster } = simulator;
     cluster.bootstrapSecret = false;
     simulator.before('approveOwnRequest', 1, deleteCsrs);
