@@ -16,7 +16,7 @@ jobs:
         shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     uses: ./.github/workflows/test.yaml
     with:
-      arguments: e2e-kubeadm lab lab-long --shard ${{ matrix.shard }}/12
+      arguments: e2e-kubeadm lab lab-self campaigns --shard ${{ matrix.shard }}/12
       cache: lab
       timeout-minutes: 360
 

@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import type { Lab } from '../../lab/lab.ts';
+import { requireHealthy, withFault } from '../../test/lab/faults/broken.ts';
 import { runCpr } from '../../test/lab/support/cpr.ts';
-import { requireHealthy, withFault } from '../../test/lab/support/faults/broken.ts';
 import { type LabFixture, openLabFixture } from '../../test/lab/support/lab-fixture.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 

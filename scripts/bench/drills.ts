@@ -6,11 +6,11 @@ import { joinConfig } from '../../lab/kubeadm/config.ts';
 import { AUDIT_POLICY } from '../../lab/kubeadm/paths.ts';
 import { kubeadm } from '../../lab/kubeadm/run.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { identityOf } from '../../test/lab-long/backups/support/backup-lab.ts';
-import { giveFile, restoreWithoutCpr, takeBackup } from '../../test/lab-long/drills/support/backups.ts';
-import { bootBlankMachine, localKubectl } from '../../test/lab-long/drills/support/machines.ts';
-import { installCpr, newPerson } from '../../test/lab-long/rescue/support/person.ts';
-import { approve } from '../../test/lab-long/rescue/support/rescue-lab.ts';
+import { identityOf } from '../../test/lab/support/backups/backup-lab.ts';
+import { giveFile, restoreWithoutCpr, takeBackup } from '../../test/lab/support/drills/backups.ts';
+import { bootBlankMachine, localKubectl } from '../../test/lab/support/drills/machines.ts';
+import { installCpr, newPerson } from '../../test/lab/support/rescue/person.ts';
+import { approve } from '../../test/lab/support/rescue/rescue-lab.ts';
 import { medianOfThree, type RepairTimes } from './repair-times.ts';
 
 /**

@@ -1,15 +1,15 @@
 import { loadavg } from 'node:os';
 import type { Lab } from '../../lab/lab.ts';
-import { rebootAtNewAddress } from '../../test/lab-long/rescue/support/address.ts';
-import { outagesOn } from '../../test/lab-long/rescue/support/outage-lab.ts';
 import {
   correctedOutages,
   type Outage,
   rolledBackOutages,
   untilApiServersReady,
-} from '../../test/lab-long/rescue/support/outages.ts';
-import { installCpr } from '../../test/lab-long/rescue/support/person.ts';
-import { approve, rescuesOn } from '../../test/lab-long/rescue/support/rescue-lab.ts';
+} from '../../test/lab/faults/outages.ts';
+import { rebootAtNewAddress } from '../../test/lab/support/rescue/address.ts';
+import { outagesOn } from '../../test/lab/support/rescue/outage-lab.ts';
+import { installCpr } from '../../test/lab/support/rescue/person.ts';
+import { approve, rescuesOn } from '../../test/lab/support/rescue/rescue-lab.ts';
 import { medianOfThree, type RepairTimes } from './repair-times.ts';
 
 /** Repairs an outage after a reboot with a script, and with `cpr rescue` from the installed package. Starts without a record. */

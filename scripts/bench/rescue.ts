@@ -1,9 +1,9 @@
 import { loadavg } from 'node:os';
 import { exitCodes } from '../../client/exit-codes.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { installCpr, type Person } from '../../test/lab-long/rescue/support/person.ts';
-import { approvalPrompt, rescuesOn } from '../../test/lab-long/rescue/support/rescue-lab.ts';
-import { withFault } from '../../test/lab/support/faults/broken.ts';
+import { withFault } from '../../test/lab/faults/broken.ts';
+import { installCpr, type Person } from '../../test/lab/support/rescue/person.ts';
+import { approvalPrompt, rescuesOn } from '../../test/lab/support/rescue/rescue-lab.ts';
 
 /** Medians, from the start of the command. */
 export interface RescueTimes {

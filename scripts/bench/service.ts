@@ -3,7 +3,7 @@ import { faultNamed } from '../../lab/faults/index.ts';
 import { endBackOff, untilAllHealthy } from '../../lab/faults/kubeadm/control-plane.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { silentProgress } from '../../lib/progress.ts';
-import { stepTimes, untilEtcdApprovalRequest } from '../../test/lab-long/support/etcd-recoveries.ts';
+import { stepTimes, untilEtcdApprovalRequest } from '../../test/lab/support/etcd/recoveries.ts';
 import {
   approveRequest,
   type LabFixture,

@@ -6,8 +6,6 @@ import { failure, merge, type Result, summarize } from './result.ts';
 import { filesOf, type Suite } from './suite.ts';
 
 export interface TestLab {
-  /** Keeps a lab that is already running. */
-  up(options: NonNullable<Suite['sharedLab']>): Promise<unknown>;
   /** Succeeds if there is no lab. */
   down(): Promise<void>;
   test(file: string): Promise<Result>;
@@ -18,8 +16,8 @@ export interface ResumableContext extends TierContext {
 }
 
 /**
- * Runs one file at a time, because two labs overload the machine. A file that fails is retried once. No file gets a lab
- * on which a test has failed or was interrupted.
+ * Runs one file at a time, because two labs overload the machine. A file that fails is retried once. A lab stays
+ * up for the next file of its suite, which reuses it if it fits, unless a test has failed on it or was interrupted.
  */
 export async function runLabFiles(
   suites: readonly Suite[],
@@ -30,13 +28,13 @@ export async function runLabFiles(
   const total = filesOf(suites).length;
   const results: Result[] = [];
   try {
-    for (const { files, sharedLab } of suites) {
+    for (const { files } of suites) {
       await lab.down();
       for (const file of files) {
         const title = `[${results.length + 1}/${total}] ${file}`;
         const earlier = checkpoint.get(file);
         progress.say(earlier ? `${title}: passed in an earlier run` : title);
-        results.push(earlier ?? (await runFile(file, sharedLab, lab, context)));
+        results.push(earlier ?? (await runFile(file, lab, context)));
       }
     }
   } catch (error) {
@@ -46,22 +44,16 @@ export async function runLabFiles(
   return merge(results);
 }
 
-async function runFile(
-  file: string,
-  sharedLab: Suite['sharedLab'],
-  lab: TestLab,
-  context: ResumableContext,
-): Promise<Result> {
+async function runFile(file: string, lab: TestLab, context: ResumableContext): Promise<Result> {
   const { checkpoint, progress, signal } = context;
   const test = async () => {
     signal.throwIfAborted();
-    if (sharedLab) await lab.up(sharedLab);
     return await lab.test(file);
   };
   const attempt = async () => {
     const result = await test().catch((error: unknown) => failure(messageOf(error), file));
     signal.throwIfAborted();
-    if (!sharedLab || result.failed.length > 0) await lab.down();
+    if (result.failed.length > 0) await lab.down();
     return result;
   };
   const began = Date.now();

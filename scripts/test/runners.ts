@@ -9,7 +9,7 @@ import {
   thisMachine,
   unsupportedHostReason,
 } from '../../lab/host/requirements.ts';
-import { labDown, labUp } from '../../lab/lab.ts';
+import { labDown } from '../../lab/lab.ts';
 import { labSettings } from '../../lab/settings.ts';
 import { cacheDirectory } from '../../lib/files.ts';
 import { withLock } from '../../lib/locks.ts';
@@ -59,11 +59,10 @@ export const onLab: Runner = async (suites, context) => {
   const reason = unsupportedHostReason(thisMachine());
   if (reason) return { ...emptyResult(), skipped: [`all tests that need the lab. ${reason}`] };
   const { progress, signal } = context;
-  const env = await temporal(context);
+  const env = { ...(await temporal(context)), CPR_TEST_SHARE_LABS: 'yes' };
   using _ = defaultEnvironment(TEST_LAB);
   const settings = labSettings();
   const lab: TestLab = {
-    up: (options) => labUp({ ...options, progress, signal }),
     async down() {
       // Without the signal, so that an interrupted run takes its lab down too.
       if (isAnythingLeft(settings)) await labDown({ progress });

@@ -1,13 +1,10 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import type { UpOptions } from '../../lab/up.ts';
 
-/** Test files that run together: in one `node --test` command, or on the same kind of lab. */
+/** Test files that run together: in one `node --test` command, or one after another on the labs that they declare. */
 export interface Suite {
   /** Relative to the checkout, in the order in which they run. */
   files: string[];
-  /** The files share a lab with these options. Without it, a file that needs a lab starts its own. */
-  sharedLab?: Pick<UpOptions, 'platform' | 'delays'>;
 }
 
 /** `index` starts at 1. */
@@ -39,4 +36,9 @@ export function inShard(suites: readonly Suite[], { index, total }: Shard): Suit
     const files = each.files.filter((file) => chosen.has(file));
     return files.length === 0 ? [] : { ...each, files };
   });
+}
+
+/** For files that must each start without a lab. */
+export function apart({ files }: Suite): Suite[] {
+  return files.map((file) => ({ files: [file] }));
 }

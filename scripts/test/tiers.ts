@@ -1,4 +1,3 @@
-import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
 import {
   inIsolation,
   inParallel,
@@ -9,7 +8,7 @@ import {
   runChecks,
   type Runner,
 } from './runners.ts';
-import { inShard, type Shard, suite, type Suite } from './suite.ts';
+import { apart, inShard, type Shard, suite, type Suite } from './suite.ts';
 
 export interface Tier {
   name: string;
@@ -120,12 +119,7 @@ export const TIERS: readonly Tier[] = [
     name: 'e2e-openshift',
     description: 'two recoveries and a restore on the OpenShift-like lab',
     onRequest: true,
-    suites: [
-      {
-        ...suite('e2e/recoveries', 'e2e/quorum-restore', 'lab/crictl-contract'),
-        sharedLab: { platform: 'main', delays: SHORT_DELAYS },
-      },
-    ],
+    suites: [suite('e2e/recoveries', 'e2e/quorum-restore', 'e2e/crictl-contract')],
     run: onLab,
   },
   {
@@ -144,16 +138,23 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'lab',
-    description: 'faults, interruptions and setup on a shared lab',
+    description: 'all runbooks, faults and interruptions on shared labs',
     onRequest: true,
-    suites: [{ ...suite('lab/**/*'), sharedLab: { platform: 'none' } }],
+    suites: [suite('lab/!(campaigns|hosts|self)/**/*'), ...apart(suite('lab/hosts/*'))],
     run: onLab,
   },
   {
-    name: 'lab-long',
-    description: 'all runbooks and stand-in operators, on a lab for each file',
+    name: 'lab-self',
+    description: "the lab's faults and stand-in operators, after a change to lab/",
     onRequest: true,
-    suites: [suite('lab-long/**/*')],
+    suites: apart(suite('lab/self/*')),
+    run: onLab,
+  },
+  {
+    name: 'campaigns',
+    description: 'random and reported outages, real delays and large databases',
+    onRequest: true,
+    suites: apart(suite('lab/campaigns/*')),
     run: onLab,
   },
   {

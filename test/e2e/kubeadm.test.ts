@@ -1,12 +1,13 @@
 import { test } from 'node:test';
-import { testBackups } from '../lab-long/backups/support/backup-lab.ts';
-import { assertRenewed, proposeRenewal } from '../lab-long/kubeadm/support/certificates.ts';
-import { openKubeadmLab } from '../lab-long/kubeadm/support/kubeadm-lab.ts';
-import { replaceMember } from '../lab-long/kubeadm/support/members.ts';
+import { testBackups } from '../lab/support/backups/backup-lab.ts';
+import { assertRenewed, proposeRenewal } from '../lab/support/kubeadm/certificates.ts';
+import { openKubeadmLab } from '../lab/support/kubeadm/kubeadm-lab.ts';
+import { replaceMember } from '../lab/support/kubeadm/members.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
+import { labs } from '../lab/support/use-lab.ts';
 
-// Backups and two recoveries on unmodified kubeadm, in which every mutating activity runs twice. See also test/lab-long/kubeadm.
-const kubeadm = await openKubeadmLab(3, {}, repeating);
+// Backups and two recoveries on unmodified kubeadm, in which every mutating activity runs twice. See also test/lab/kubeadm-3.
+const kubeadm = await openKubeadmLab(labs['kubeadm-3'], {}, repeating);
 
 testBackups(kubeadm.fixture);
 

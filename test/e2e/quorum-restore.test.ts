@@ -1,17 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import {
-  assertDataLossMatchesPlan,
-  openRestoreFixture,
-} from '../lab-long/etcd-quorum/support/restore-fixture.ts';
-import { requireHealthyEtcd } from '../lab-long/support/etcd-cases.ts';
-import { assertEtcdHealthy } from '../lab-long/support/etcd-health.ts';
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
+import { requireHealthyEtcd } from '../lab/support/etcd/cases.ts';
+import { assertEtcdHealthy } from '../lab/support/etcd/health.ts';
+import { assertDataLossMatchesPlan, openRestoreFixture } from '../lab/support/etcd/restore-fixture.ts';
 import { testPrepareRestore } from '../lab/support/prepare-restore.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
+import { labs } from '../lab/support/use-lab.ts';
 import { startWriter } from '../lab/support/writer.ts';
 
-const restore = await openRestoreFixture('restore', '10.93.0', 'main');
+const restore = await openRestoreFixture(labs.openshift);
 const { lab, fixture } = restore;
 
 // test/lab/etcd-files.test.ts runs the same cases with etcd 3.5.

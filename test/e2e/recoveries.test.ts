@@ -1,26 +1,24 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { SHORT_DELAYS } from '../../lab/platform/delays.ts';
-import { backUp, untilNothingLeft } from '../lab-long/backups/support/backup-lab.ts';
-import { recoverFrom } from '../lab-long/support/etcd-cases.ts';
-import { openEtcdFixture } from '../lab-long/support/etcd-recoveries.ts';
-import { ownLab } from '../lab-long/support/own-lab.ts';
+import { whileBroken } from '../lab/faults/broken.ts';
+import { backUp, untilNothingLeft } from '../lab/support/backups/backup-lab.ts';
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
 import { captureBaseline, faultsOf } from '../lab/support/checks/node-checks.ts';
-import { whileBroken } from '../lab/support/faults/broken.ts';
+import { recoverFrom } from '../lab/support/etcd/cases.ts';
+import { openEtcdFixture } from '../lab/support/etcd/recoveries.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
 import { approve, waitForResult } from '../lab/support/lab-fixture.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
+import { labs, useLab } from '../lab/support/use-lab.ts';
 
 // Every mutating activity runs twice.
 const node = 'master-1';
-const { lab, close } = await ownLab('recover', '10.88.0', 'main', { delays: SHORT_DELAYS });
+const lab = await useLab(labs.openshift);
 const fixture = await openEtcdFixture({ seenFor: '5s' });
 const shim = makeSshShim();
 after(async () => {
   await fixture[Symbol.asyncDispose]();
   shim.remove();
-  await close();
 });
 
 test('KubeletAuthRecovery repairs an anonymous kubelet', async (t) => {

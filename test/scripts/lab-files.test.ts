@@ -12,7 +12,7 @@ import { emptyResult, failure, summarize } from '../../scripts/test/result.ts';
 const progress = silentProgress();
 const passed = { ...emptyResult(), passed: 1 };
 const open = (root: string, selection = {}) => openCheckpoint(root, selection, progress);
-const suites = [{ files: ['a', 'b'], sharedLab: {} }, { files: ['c', 'd'] }];
+const suites = [{ files: ['a', 'b'] }, { files: ['c', 'd'] }];
 
 function checkout(t: TestContext): string {
   const root = mkdtempSync(join(tmpdir(), 'cpr-checkpoint-'));
@@ -29,9 +29,9 @@ async function runIn(root: string, attempts: Record<string, ('fail' | 'hang' | '
   const events: string[] = [];
   const controller = new AbortController();
   let isUp = true;
-  const switchTo = (wanted: boolean) => async () => {
-    if (isUp !== wanted) events.push(wanted ? 'up' : 'down');
-    isUp = wanted;
+  const down = async () => {
+    if (isUp) events.push('down');
+    isUp = false;
   };
   async function test(file: string) {
     events.push(file);
@@ -47,35 +47,32 @@ async function runIn(root: string, attempts: Record<string, ('fail' | 'hang' | '
     signal: controller.signal,
     checkpoint: await open(root),
   };
-  const result = await runLabFiles(suites, { up: switchTo(true), down: switchTo(false), test }, context);
+  const result = await runLabFiles(suites, { down, test }, context);
   return [events.join(' '), summarize(result).replace(', 0 skipped', '')];
 }
 
 describe('lab test files', () => {
-  it('share a lab only within a suite that asks for one', async (t) => {
-    assert.deepEqual(await runIn(checkout(t)), [
-      'down up a b down c down d down',
-      '4 passed, 0 failed, 0 flaky',
-    ]);
+  it('share a lab only within a suite', async (t) => {
+    assert.deepEqual(await runIn(checkout(t)), ['down a b down c d down', '4 passed, 0 failed, 0 flaky']);
   });
 
   for (const how of ['fail', 'hang'] as const)
     it(`get a new lab after one of them ${how}s, and only that one runs again`, async (t) => {
       const root = checkout(t);
       assert.deepEqual(await runIn(root, { a: [how, how] }), [
-        'down up a down up a down up b down c down d down',
+        'down a down a down b down c d down',
         '3 passed, 1 failed, 0 flaky',
       ]);
-      assert.deepEqual(await runIn(root), ['down up a down', '4 passed, 0 failed, 0 flaky']);
+      assert.deepEqual(await runIn(root), ['down a down', '4 passed, 0 failed, 0 flaky']);
     });
 
   it('resume at the interrupted file, and still report an earlier flaky test', async (t) => {
     const root = checkout(t);
     assert.deepEqual(await runIn(root, { a: ['fail'], c: ['interrupt'] }), [
-      'down up a down up a b down c down',
+      'down a down a b down c down',
       '1 passed, 0 failed, 1 flaky',
     ]);
-    assert.deepEqual(await runIn(root), ['down c down d down', '3 passed, 0 failed, 1 flaky']);
+    assert.deepEqual(await runIn(root), ['down c d down', '3 passed, 0 failed, 1 flaky']);
   });
 });
 

@@ -25,7 +25,7 @@ test('the shards together run everything once, for any number of shards', () => 
     const shards = Array.from({ length: total }, (_, at) => tiersInShard(TIERS, { index: at + 1, total }));
     assert.deepEqual(filesIn(shards.flat()), filesIn(TIERS));
     assert.equal(shards.flat().filter(({ name }) => name === 'check').length, 1);
-    const sizes = shards.map((tiers) => filesIn(tiers.filter(({ name }) => name === 'lab-long')).length);
+    const sizes = shards.map((tiers) => filesIn(tiers.filter(({ name }) => name === 'lab')).length);
     assert.ok(Math.max(...sizes) - Math.min(...sizes) <= 1);
   }
 });

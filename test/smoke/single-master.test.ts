@@ -7,14 +7,15 @@ import { exitCodes } from '../../client/exit-codes.ts';
 import { isOwnIdentity } from '../../lab/faults/shared/kubelet-credential.ts';
 import { run } from '../../lib/process.ts';
 import { root } from '../installed/support/install.ts';
-import { testBackups } from '../lab-long/backups/support/backup-lab.ts';
-import { openKubeadmLab } from '../lab-long/kubeadm/support/kubeadm-lab.ts';
-import { repair } from '../lab-long/kubeadm/support/kubelets.ts';
+import { testBackups } from '../lab/support/backups/backup-lab.ts';
 import { assertHealthyAndClean } from '../lab/support/checks/end-state.ts';
+import { openKubeadmLab } from '../lab/support/kubeadm/kubeadm-lab.ts';
+import { repair } from '../lab/support/kubeadm/kubelets.ts';
 import { assertRepeated, repeating } from '../lab/support/repeat.ts';
+import { labs } from '../lab/support/use-lab.ts';
 
 // The real recovery in `npm test`, through the `cpr` command. Every mutating activity runs twice.
-const kubeadm = await openKubeadmLab(1, {}, repeating);
+const kubeadm = await openKubeadmLab(labs['kubeadm-1'], {}, repeating);
 const { lab, apply, sh } = kubeadm;
 const node = 'master-0';
 
@@ -36,7 +37,7 @@ test('KubeletAuthRecovery replaces a lost client certificate on a single kubeadm
 
 testBackups(kubeadm.fixture);
 
-/** The first step is made to fail, because a whole repair takes minutes. See test/lab-long/rescue for those. */
+/** The first step is made to fail, because a whole repair takes minutes. See test/lab/kubeadm-1/rescue for those. */
 async function startAndAbortRescue(): Promise<void> {
   await using state = await mkdtempDisposable(join(tmpdir(), 'cpr-state-'));
   async function rescue(expected: number, ...flags: string[]) {

@@ -5,16 +5,16 @@ import {
   untilEtcdHealthy,
 } from '../../../lab/faults/shared/etcd-members.ts';
 import type { Lab } from '../../../lab/lab.ts';
-import { requireSteady, whileEtcdBroken } from '../../../test/lab-long/support/etcd-cases.ts';
-import { until } from '../../../test/lab-long/support/etcd-operator.ts';
+import { requireSteady, whileEtcdBroken } from '../../../test/lab/support/etcd/cases.ts';
+import { until } from '../../../test/lab/support/etcd/operator.ts';
 import {
   assertRecovered,
   openEtcdFixture,
   recoverEtcd,
   untilEtcdApprovalRequest,
-} from '../../../test/lab-long/support/etcd-recoveries.ts';
-import { removeRetained } from '../../../test/lab-long/support/leftovers.ts';
+} from '../../../test/lab/support/etcd/recoveries.ts';
 import { approve, type LabFixture, waitForResult } from '../../../test/lab/support/lab-fixture.ts';
+import { removeRetained } from '../../../test/lab/support/leftovers.ts';
 import type { Recovery } from '../../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
 import { watchEtcd } from './etcd-watcher.ts';

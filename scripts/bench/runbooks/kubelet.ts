@@ -4,8 +4,8 @@ import { KUBELET_KUBECONFIG, NODE_KUBECONFIGS } from '../../../lab/cluster/node-
 import { faultNamed } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { silentProgress } from '../../../lib/progress.ts';
+import { requireHealthy } from '../../../test/lab/faults/broken.ts';
 import { cpr } from '../../../test/lab/support/cpr.ts';
-import { requireHealthy } from '../../../test/lab/support/faults/broken.ts';
 import {
   approve,
   type LabFixture,

@@ -4,12 +4,12 @@ import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { silentProgress } from '../../../lib/progress.ts';
-import { untilSettled } from '../../../test/lab-long/support/etcd-operator.ts';
+import { untilSettled } from '../../../test/lab/support/etcd/operator.ts';
 import {
   assertRecovered,
   openEtcdFixture,
   untilEtcdApprovalRequest,
-} from '../../../test/lab-long/support/etcd-recoveries.ts';
+} from '../../../test/lab/support/etcd/recoveries.ts';
 import { waitForResult } from '../../../test/lab/support/lab-fixture.ts';
 import { approve } from '../../../test/temporal/support/approvals/commands.ts';
 import { startRecovery } from '../../../test/temporal/support/recoveries.ts';

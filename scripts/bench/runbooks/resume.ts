@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { whileBroken } from '../../../test/lab/support/faults/broken.ts';
+import { whileBroken } from '../../../test/lab/faults/broken.ts';
 import { makeSshShim, type SshShim } from '../../../test/lab/support/interrupt/ssh-shim.ts';
 import {
   approve,

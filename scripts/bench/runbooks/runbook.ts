@@ -1,12 +1,12 @@
 import type { Lab } from '../../../lab/lab.ts';
-import { removeRetained } from '../../../test/lab-long/support/leftovers.ts';
-import { requireHealthy, whileBroken, withFault } from '../../../test/lab/support/faults/broken.ts';
+import { requireHealthy, whileBroken, withFault } from '../../../test/lab/faults/broken.ts';
 import {
   approve,
   type LabFixture,
   openLabFixture,
   waitForResult,
 } from '../../../test/lab/support/lab-fixture.ts';
+import { removeRetained } from '../../../test/lab/support/leftovers.ts';
 import { startRecovery } from '../../../test/temporal/support/recoveries.ts';
 import { healthySince, sampling } from '../sampling.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';

@@ -15,7 +15,7 @@ const database = 'var/lib/etcd/member/snap/db';
 const flags = 'var/lib/kubelet/kubeadm-flags.env';
 const sample = readFileSync(join(import.meta.dirname, '../support/kubeadm/etcd.yaml'), 'utf8');
 
-/** etcd responds on 192.0.2.2 and locally. The API has one ConfigMap. test/lab-long/rescue uses the real ones. */
+/** etcd responds on 192.0.2.2 and locally. The API has one ConfigMap. test/lab/kubeadm-1/rescue uses the real ones. */
 const curl = `cd "$CPR_ROOT/fake"
 for word; do case \${last:-} in -d | --data-binary) body=\${word#@} ;; -o) out=$word ;; esac; last=$word; done
 case $last in

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { staticPods } from '../../../lab/cluster/static-pods/manifests.ts';
 import { addressOf, labSettings, MASTERS } from '../../../lab/settings.ts';
-import { withAddresses } from '../../lab-long/support/etcd-servers.ts';
+import { withAddresses } from '../../lab/support/etcd/servers.ts';
 
 const settings = labSettings({});
 const images = { hyperkubeImage: 'hyperkube', etcdImage: 'etcd' };

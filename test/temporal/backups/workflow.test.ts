@@ -39,7 +39,7 @@ const sendArchive = async ({ body }: NodeStreamCall, snapshot = snapshotOf()) =>
   await body(archive, archive.length);
 };
 
-/** Healthy masters, of which master-0 leads. test/lab-long/backups runs the real scripts. */
+/** Healthy masters, of which master-0 leads. test/lab/kubeadm-1/backups.test.ts runs the real scripts. */
 function mastersThat(send: Send, nodes: string[]): NodeTransport {
   const members = nodes.map((name, index) => ({ ID: index + 1, name, clientURLs: [`https://${name}:2379`] }));
   return {

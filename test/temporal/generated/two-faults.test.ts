@@ -1,6 +1,6 @@
 import { testFaultPairs } from '../support/fault-pairs.ts';
 
-// One fault for each runbook. test/lab-long/fault-pairs.test.ts has every pair.
+// One fault for each runbook. test/lab/campaigns/fault-pairs.test.ts has every pair.
 testFaultPairs([
   'certificates-expired',
   'kubelet-anonymous',

@@ -25,7 +25,7 @@ const viaJumpHost = [
   'debug1: channel_connect_stdio_fwd: 10.0.0.12:22',
 ].join('\r\n');
 
-/** What OpenSSH 9.2 prints at cpr's log level, and with -vv. test/lab-long/rescue/declared-off.test.ts has a real jump host. */
+/** What OpenSSH 9.2 prints at cpr's log level, and with -vv. test/lab/kubeadm-3/rescue/declared-off.test.ts has a real jump host. */
 const failures: Record<string, [SshFailure, stderr: string, debug?: string]> = {
   'a connect timeout': ['NoResponse', direct('Connection timed out')],
   'a connect timeout on macOS': ['NoResponse', direct('Operation timed out')],

@@ -1,4 +1,4 @@
-/** Minimal etcd files for `etcd-files.sh`. `test/lab/etcd-files.test.ts` covers real ones. */
+/** Minimal etcd files for `etcd-files.sh`. `test/lab/no-operators/etcd-files.test.ts` covers real ones. */
 
 function varint(number: number | bigint): number[] {
   const rest = BigInt(number);

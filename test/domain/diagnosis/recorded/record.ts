@@ -4,12 +4,21 @@ import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { messageOf } from '../../../../domain/text.ts';
+import { labDown, labUp, openLab } from '../../../../lab/lab.ts';
+import { silentProgress } from '../../../../lib/progress.ts';
 import { poll } from '../../../../lib/wait.ts';
 import { type HealthCheckResult, runbookQueue } from '../../../../workflows/messages.ts';
-import { ownLab } from '../../../lab-long/support/own-lab.ts';
+import { catalog, type RecordedFault } from '../../../lab/faults/catalog.ts';
 import { type LabFixture, openLabFixture } from '../../../lab/support/lab-fixture.ts';
-import { catalog, type RecordedFault, type RecordedLab } from './catalog.ts';
-import { directory, expectedPath, readExpected, type Recording, summaryOf } from './recordings.ts';
+import { labs } from '../../../lab/support/use-lab.ts';
+import {
+  directory,
+  expectedPath,
+  problemsWith,
+  readExpected,
+  type Recording,
+  summaryOf,
+} from './recordings.ts';
 
 /** `npm run record [-- --missing] [LAB | LAB/FAULT]…`: breaks labs, and records what a health check observes. */
 const { values, positionals } = parseArgs({
@@ -18,13 +27,16 @@ const { values, positionals } = parseArgs({
 });
 
 /** A Lease must become stale, and a pending CSR is ignored for two minutes. */
-const patience = { everyMs: 10_000, timeoutMs: 180_000 };
+const patience = { everyMs: 5000, timeoutMs: 180_000 };
+
+process.env['CPR_LAB_NAME'] ??= 'record';
+process.env['CPR_LAB_SUBNET'] ??= '10.63.0';
 
 const pathOf = (name: string) => join(directory, `${name}.json.gz`);
 
-for (const [labName, lab] of Object.entries(catalog)) {
-  const faults = lab.faults.filter((fault) => isSelected(labName, `${labName}/${fault.name}`));
-  while (faults.length > 0) await recordOnNewLab(labName, lab, faults);
+for (const labName of Object.keys(catalog) as (keyof typeof catalog)[]) {
+  const faults = catalog[labName].filter((fault) => isSelected(labName, `${labName}/${fault.name}`));
+  while (faults.length > 0) await recordOnNewLab(labName, faults);
 }
 
 function isSelected(lab: string, name: string): boolean {
@@ -33,17 +45,19 @@ function isSelected(lab: string, name: string): boolean {
 }
 
 /** Takes faults from the queue until one of them leaves the lab broken. */
-async function recordOnNewLab(labName: string, { platform, options }: RecordedLab, queue: RecordedFault[]) {
+async function recordOnNewLab(labName: keyof typeof catalog, queue: RecordedFault[]) {
   await using cleanups = new AsyncDisposableStack();
-  const { lab, close } = await ownLab('record', '10.63.0', platform, options);
-  cleanups.defer(close);
+  const progress = silentProgress();
+  const wasRunning = (await openLab()) !== undefined;
+  const lab = await labUp({ ...labs[labName], progress });
+  if (!wasRunning) cleanups.defer(() => labDown({ progress }));
   const fixture = cleanups.use(await openLabFixture());
   await fixture.startWorker();
   for (let fault = queue.shift(); fault; fault = queue.shift()) {
     const name = `${labName}/${fault.name}`;
     try {
       await fault.inject(lab);
-      await record(fixture, name);
+      await record(fixture, name, fault);
       if (!fault.revert) return;
       await fault.revert(lab);
       const isWell = async () => (await check(fixture)).summary === 'no fault';
@@ -56,16 +70,19 @@ async function recordOnNewLab(labName: string, { platform, options }: RecordedLa
   }
 }
 
-/** Waits for the expected result. A new fault has none, so it waits until three checks agree. */
-async function record(fixture: LabFixture, name: string): Promise<void> {
+/** Waits for the expected result. If a new fault has none, it waits until five checks agree. */
+async function record(fixture: LabFixture, name: string, fault: RecordedFault): Promise<void> {
   const expected = name.endsWith('/healthy') ? 'no fault' : readExpected()[name];
   const seen: string[] = [];
-  const isSettled = ({ summary }: { summary: string }) =>
-    expected === undefined
-      ? seen.push(summary) >= 3 && summary !== 'no fault' && new Set(seen.slice(-3)).size === 1
-      : summary === expected;
-  const { summary, workflowId } = await poll(() => check(fixture), { ...patience, until: isSettled });
-  if (summary !== (expected ?? summary)) throw new Error(`expected "${expected}", found "${summary}"`);
+  const isSettled = ({ summary, result }: Check) => {
+    if (fault.cause) return problemsWith(fault, result).length === 0;
+    if (expected !== undefined) return summary === expected;
+    return seen.push(summary) >= 5 && summary !== 'no fault' && new Set(seen.slice(-5)).size === 1;
+  };
+  const { summary, result, workflowId } = await poll(() => check(fixture), { ...patience, until: isSettled });
+  const problems = problemsWith(fault, result);
+  if (summary !== (expected ?? summary)) problems.push(`expected "${expected}", found "${summary}"`);
+  if (problems.length > 0) throw new Error(problems.join('; '));
   mkdirSync(dirname(pathOf(name)), { recursive: true });
   writeFileSync(pathOf(name), gzipSync(JSON.stringify(await recordingOf(fixture, workflowId))));
   const entries = Object.entries({ ...readExpected(), [name]: summary });
@@ -74,14 +91,16 @@ async function record(fixture: LabFixture, name: string): Promise<void> {
   console.log(`${name}: ${summary}`);
 }
 
+type Check = Awaited<ReturnType<typeof check>>;
+
 async function check({ temporal, lab }: LabFixture) {
   const workflowId = `record-${crypto.randomUUID()}`;
-  const { findings }: HealthCheckResult = await temporal.client.workflow.execute('HealthCheck', {
+  const result: HealthCheckResult = await temporal.client.workflow.execute('HealthCheck', {
     workflowId,
     taskQueue: runbookQueue,
     args: [{ cluster: lab.name, propose: false }],
   });
-  return { workflowId, summary: summaryOf(findings) };
+  return { workflowId, result, summary: summaryOf(result.findings) };
 }
 
 async function recordingOf({ temporal }: LabFixture, workflowId: string): Promise<Recording> {

@@ -1,3 +1,0 @@
-import { testVersion } from './support/versions.ts';
-
-await testVersion('1.29');

@@ -1,3 +1,0 @@
-import { testPowerLoss } from './support/power-loss.ts';
-
-await testPowerLoss(1);

@@ -1,0 +1,3 @@
+import { testPowerLoss } from '../../support/rescue/power-loss.ts';
+
+await testPowerLoss(1);
