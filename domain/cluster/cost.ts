@@ -7,7 +7,7 @@ export interface ObservationCost {
   milliseconds: number;
   /** The limit that stopped the observation early, leaving some readings unknown. */
   cutShort?: string;
-  /** That limit was the user's timeout. */
+  /** Set if the limit in `cutShort` was the user's timeout. */
   timedOut?: true;
 }
 
@@ -18,7 +18,7 @@ export function hasTimedOut({ timedOut, cutShort = '' }: ObservationCost): boole
   return timedOut ?? classifyReleased(cutShort).reason === 'TimedOut';
 }
 
-/** How a health check of any release reports that its observation failed. */
+/** The cost that a health check reports if its observation failed. Every release uses these values. */
 export const notInspected: ObservationCost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
 
 /** No worker was available, or the cluster is not in the worker's inventory. */

@@ -15,8 +15,8 @@ export const scriptFailures = ['WrongNodeName', 'OtherPlatform', 'CommandFailed'
 type ScriptFailure = (typeof scriptFailures)[number];
 
 /**
- * Says more than an error's type, like `StatusReason` in Kubernetes. It is assigned where the failure is read, so that
- * no decision depends on the wording of a message.
+ * A machine-readable reason that is more specific than an error's type, like `StatusReason` in Kubernetes. The code
+ * that reads the failure assigns it, so that no decision depends on the wording of a message.
  */
 export type FailureReason =
   | SshFailure
@@ -27,7 +27,7 @@ export type FailureReason =
   | 'Unauthorized'
   /** The API server knows the kind, but has no such object. */
   | 'ObjectNotFound'
-  /** Only other platforms have such objects. */
+  /** The requested kind of object does not exist on this platform. */
   | 'NotOnPlatform'
   /** The user's timeout ended the observation, which says nothing about the cluster. */
   | 'TimedOut';

@@ -5,7 +5,10 @@ export interface MasterEntry {
   apiPort?: number;
   /** The only SSH host key to accept, as `TYPE BASE64`. It replaces known_hosts for this master. */
   hostKey?: string;
-  /** The name to look up in the SSH configuration, if not the master's. In a rescue, the destination that was named. */
+  /**
+   * The name to look up in the SSH configuration, if it is not the master's name. In a rescue, this is the SSH
+   * destination that the user gave.
+   */
   sshHost?: string;
 }
 

@@ -51,7 +51,7 @@ export function failedWith(reading: Reading<unknown> | undefined, ...reasons: Fa
   return reason !== undefined && reasons.includes(reason);
 }
 
-/** For objects that only other platforms have. */
+/** The reading for objects that do not exist on this platform. */
 export const notOnPlatform = unknown('this platform has none', 'the inventory', 'NotAsked', {
   reason: 'NotOnPlatform',
 });

@@ -16,7 +16,7 @@ export function isSingleNode(masters: Master[]): boolean {
   );
 }
 
-/** No change to a master can then cost quorum, and any number of masters is usual. */
+/** With external etcd, no change to a master can break quorum, and any number of masters is normal. */
 export function hasExternalEtcd(masters: Master[]): boolean {
   return masters.length > 0 && masters.every(({ etcd }) => valueOf(etcd)?.isExternal);
 }
@@ -63,7 +63,8 @@ export function describeOutageRisk(now: VoterCount, change: VoterChange): string
 
 function describeVoterCount({ voters, healthy }: VoterCount): string {
   const tolerated = toleranceOf(voters, healthy);
-  const needed = `${voters} ${voters === 1 ? 'voter' : 'voters'}, ${quorumOf(voters)} needed for quorum, ${healthy} healthy:`;
+  const noun = voters === 1 ? 'voter' : 'voters';
+  const needed = `${voters} ${noun}, ${quorumOf(voters)} needed for quorum, ${healthy} healthy:`;
   if (tolerated < 0) return `${needed} quorum is lost.`;
   if (tolerated === 0) return `${needed} no further failure is tolerated.`;
   return `${needed} ${tolerated} more can fail.`;

@@ -21,7 +21,10 @@ export interface FindingDefinition {
   breaks?: Part;
   /** The finding is reported as the effect of any finding that breaks this part, or something that the part needs. */
   symptomOf?: Part;
-  /** Explains every finding on its node that can have a cause, or every such finding if it is cluster-wide. */
+  /**
+   * The finding is the cause of every finding on its node that can have a cause. A cluster-wide finding is the cause of
+   * those on every node.
+   */
   explainsAll?: true;
   /** The program that fails on the finding's node. Supplies the defaults for `errors` and `commands`. */
   program?: Program;
@@ -142,7 +145,7 @@ export function isUpdating({ observation }: DiagnosisContext): boolean {
 /** How long the platform's updater waits for an operator before it reports an error. */
 export const updaterTimeoutMinutes = 40;
 
-/** Availability can flap during an update that is stuck, so this goes by how long an operator has been unhealthy. */
+/** An operator's availability can flap during a stuck update, so this also checks how long it has been degraded. */
 export function isUpdateStuck(context: DiagnosisContext): boolean {
   const { platform, at } = context.observation;
   const version = existing(platform.version);

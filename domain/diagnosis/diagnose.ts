@@ -61,7 +61,10 @@ export function diagnose(
   );
 }
 
-/** kubeadm restarts each component in turn, and puts back the old manifest if one does not start. */
+/**
+ * Advises waiting if `kubeadm upgrade` may be the reason for a failure. kubeadm restarts each component in turn, and
+ * restores the old manifest if one does not start.
+ */
 function duringUpgrade(finding: Finding, { installation, masters }: Observation): Finding {
   if (!installation?.isUpgrading || 'runbook' in finding.remedy) return finding;
   const isRestarted =
@@ -80,7 +83,7 @@ function applies(code: FindingCode, { installation }: Observation): boolean {
   return !installation?.externalEtcd || !(code in etcdClusterFindings || code in etcdMemberFindings);
 }
 
-/** What the user's timeout left unread says nothing about the cluster. */
+/** A reading that is missing because of the user's timeout is not evidence of a fault. */
 function isDueToTimeout({ evidence }: Occurrence): boolean {
   return evidence.some(({ timedOut }) => timedOut);
 }

@@ -30,8 +30,9 @@ export function shortageOf({ totalBytes, freeBytes, totalInodes, freeInodes }: F
 const SHARE_TO_FREE = 0.2;
 
 /**
- * On each full disk, the oldest files that are safe to lose, up to a share of its size. The free space is left out of
- * that sum, because it keeps changing and a plan must not. Empty unless deleting them ends the shortage.
+ * Selects the oldest removable files on each full disk, up to a fixed share of the disk's size. The amount does not
+ * depend on the free space, because that keeps changing and the plan must stay the same. A disk is skipped if it would
+ * still be full afterwards.
  */
 export function filesToDelete({ host }: MasterObservation): RemovableFile[] {
   const { fileSystems = [], pressure = [] } = valueOf(host) ?? {};

@@ -1,7 +1,10 @@
 import { isCause } from './causes/causes.ts';
 import type { Finding, FindingCode } from './finding.ts';
 
-/** Expired certificates and a broken kubelet hide these without causing them: etcd must run before they show. */
+/**
+ * These faults can only be detected once etcd is started. Expired certificates or a broken kubelet therefore hide them,
+ * but do not cause them.
+ */
 const etcdFaults = new Set<FindingCode>([
   'EtcdOutOfSpace',
   'EtcdDataUnreadable',

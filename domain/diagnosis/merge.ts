@@ -17,14 +17,20 @@ export function mergeAcrossMasters(found: Finding[], masters: number): Finding[]
   });
 }
 
-/** A runbook needs its node. Without an error or a setting, nothing shows that the failures are the same. */
+/**
+ * A finding with a runbook is not merged, because the runbook needs its node. Neither is a finding without an error or
+ * a misconfiguration, because nothing then shows that the masters fail in the same way.
+ */
 function isMergeable(finding: Finding): boolean {
   const { code, node, remedy, misconfiguration, errors } = finding;
   const isExplained = misconfiguration !== undefined || (errors !== undefined && 'program' in findings[code]);
   return isCause(finding) && node !== undefined && 'page' in remedy && isExplained;
 }
 
-/** Restart counts, addresses and times in an error differ between masters. */
+/**
+ * Identifies equal failures. Node names and numbers are ignored, because restart counts, addresses and times differ
+ * between masters.
+ */
 function signatureOf({ code, node = '', severity, sentence, errors, misconfiguration }: Finding): string {
   if (misconfiguration) return JSON.stringify([code, severity, misconfiguration]);
   return [code, severity, sentence, errors?.[0]?.fact]
@@ -35,7 +41,7 @@ function signatureOf({ code, node = '', severity, sentence, errors, misconfigura
 
 function merged(first: Finding, group: Finding[]): Finding {
   const { node = '', consequences: _, working: __, ...finding } = first;
-  // A short name, such as `a`, also occurs inside other words.
+  // Only whole words are replaced, because a short node name, such as `a`, also occurs inside other words.
   const generalize = (text: string) =>
     text.replaceAll(/[\w/.-]*\w/g, (word) => (word === node ? everywhere : word));
   return {

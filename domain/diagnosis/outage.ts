@@ -18,7 +18,7 @@ const outages: [FindingCode, string][] = [
   ['WritesRefused', 'API read-only'],
 ];
 
-/** How the control plane fails its users, if the findings confirm that it does. */
+/** Names the kind of API outage, such as `API down`. Undefined unless the findings confirm an outage. */
 export function apiOutageOf({ findings }: Pick<Checked, 'findings'>): string | undefined {
   // The fault may be in the worker's own network.
   if (findings.some(({ code }) => code === 'ClusterUnreachable')) return undefined;
@@ -29,7 +29,7 @@ export function apiOutageOf({ findings }: Pick<Checked, 'findings'>): string | u
   return outages.find(([wanted]) => confirmed.some(({ code }) => code === wanted))?.[1];
 }
 
-/** Negative, and lowest for the worst kind of outage. */
+/** A sort key for outages. It is always negative, and lowest for the worst kind. */
 export function rankOfOutage(outage: string): number {
   return outages.findIndex(([, text]) => text === outage) - outages.length;
 }

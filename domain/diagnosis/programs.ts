@@ -79,7 +79,7 @@ export function isCrash({ code, reason }: Exit): boolean {
   return code !== 0 && reason !== 'Unknown' && reason !== 'ContainerStatusUnknown';
 }
 
-/** It exited recently, and not for the first time. */
+/** Whether the container exited recently, and has been restarted at least twice. */
 export function hasRestartedAgain({ lastExit, restarts }: ContainerState): boolean {
   return lastExit !== undefined && restarts >= 2;
 }
@@ -88,7 +88,7 @@ export function isCrashLooping(container: ContainerState | undefined): boolean {
   return container?.lastExit !== undefined && isCrash(container.lastExit) && container.restarts > 0;
 }
 
-/** It crashed for a reason of its own, and not because another component was unavailable. */
+/** Whether the container crashed for a reason of its own, and not because another component was unavailable. */
 export function hasOwnCrash(container: ContainerState | undefined): boolean {
   const { error, reason } = container?.lastExit ?? {};
   return (
@@ -110,7 +110,10 @@ export function failureOf(master: MasterObservation, component: Component): stri
   return isListComplete(master, main) ? 'is not running' : undefined;
 }
 
-/** An archive may lack the pod, and so may the observation of a renamed master. */
+/**
+ * Whether a container that is not listed is really absent. An archive may lack the pod, and so may the observation of a
+ * renamed master.
+ */
 function isListComplete(master: MasterObservation, main: ContainerState | undefined): boolean {
   return !isRenamed(master) && (main !== undefined || master.kubelet.known);
 }
@@ -138,7 +141,10 @@ function stateOf(failed: ContainerState): string {
   return failed.lastExit ? 'has exited' : 'cannot start';
 }
 
-/** One failure can be a kill signal, and a unit that has stayed up since has recovered. */
+/**
+ * A single failure without an error does not count, because it can be a kill signal. A unit that has stayed up since
+ * its failures has recovered.
+ */
 export function isUnitCrashLooping(unit: HostUnit | undefined, master: MasterObservation): boolean {
   if (unit?.subState === 'auto-restart' && unit.error && unit.lastExit?.endsWith('FAILURE')) return true;
   if (!unit || unit.recentFailures < 2 || unit.activeState === 'inactive') return false;

@@ -62,8 +62,9 @@ export function whatChanged(observation: Observation, findings: readonly Finding
   // Reverting a MachineConfig reboots the masters, so a recent write alone is no reason to advise it.
   const isFileRelated = items.some(({ kind, related }) => kind === 'file' && related);
   const advice = isFileRelated && platformOf(observation).advice.onChangedFiles;
+  const report = { items, masters, ...(advice && { advice }) };
   return {
-    ...(masters.length > 0 && { changes: { items, masters, ...(advice && { advice }) } }),
+    ...(masters.length > 0 && { changes: report }),
     ...(recordErrors.length > 0 && { recordErrors }),
   };
 }
@@ -88,7 +89,7 @@ function differencesIn({ record, current, files, packages }: HostChanges): Diffe
   ];
 }
 
-/** A changed image is already in its manifest's diff. */
+/** Images are left out, because a changed image already appears in the diff of its manifest. */
 function describe({
   versions: { kubelet, runtime, kubeadm },
   hostname,

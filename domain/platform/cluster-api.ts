@@ -1,9 +1,12 @@
-/** From the inventory, so it is also known while the API is down. */
+/** This is stored in the inventory, so that it is also known while the API is down. */
 export interface Managed {
   managedBy?: 'cluster-api';
 }
 
-/** OpenShift's Machines are in the cluster itself, where runs pause their health checks. */
+/**
+ * Detects Cluster API from the masters' annotations. OpenShift is excluded, because its Machines are in the cluster
+ * itself, where a run can pause their health checks.
+ */
 export function managerOf(masters: { metadata?: { annotations?: Record<string, string> } }[]): Managed {
   const keys = masters.flatMap(({ metadata }) => Object.keys(metadata?.annotations ?? {}));
   const has = (prefix: string) => keys.some((key) => key.startsWith(prefix));

@@ -19,7 +19,7 @@ export type Detection = { evidence: Evidence[] } & (
 
 export const unknownDistribution = 'an unknown or hosted Kubernetes distribution';
 
-/** Pacemaker runs etcd and the kubelets there. `shell/lib/platform/platform.sh` reports the same words. */
+/** On this topology, Pacemaker runs etcd and the kubelets. `shell/lib/platform/platform.sh` reports the same text. */
 export const twoNodesWithFencing = 'two-node OpenShift with fencing';
 
 export function mayHaveFencing(platformName: PlatformName | undefined, masters: number): boolean {
@@ -69,7 +69,7 @@ function withoutMasters(sign: Sign): Sign {
   return (signs) => (signs.nodes.some(({ isMaster }) => isMaster) ? undefined : sign(signs));
 }
 
-/** The first match decides. */
+/** The first rule with a matching sign identifies the platform. */
 const rules: [found: { platformName: PlatformName } | { runs: string }, ...signs: Sign[]][] = [
   [{ runs: 'RKE2' }, versionHas('+rke2')],
   [{ runs: 'k3s' }, versionHas('+k3s')],

@@ -32,7 +32,9 @@ export interface Installation {
   mismatch?: Detection;
   /** etcd is not a static pod, so no runbook changes it. */
   externalEtcd?: Evidence[];
-  /** It runs under systemd on a master, and can be backed up. Diagnosing quorum needs the members to be the masters. */
+  /**
+   * etcd runs under systemd on a master, and can be backed up. Quorum is diagnosed only if the members are the masters.
+   */
   systemdEtcd?: { membersAreMasters: boolean };
   upgrade?: Evidence[];
   /** `kubeadm upgrade` is running on a master. */
@@ -46,14 +48,14 @@ export interface WithInstallation extends OnPlatform {
   installation?: Installation;
 }
 
-/** `detected`: what the API shows, which counts only if no master can tell. */
+/** `detected` is the platform according to the API. It is used only if no master's files identify the platform. */
 export function installationOf(
   inventory: OnPlatform,
   masters: InspectedMaster[],
   detected?: Detection,
 ): Pick<WithInstallation, 'installation'> {
   const reported = reportedByScripts(masters) ?? detected;
-  // Such a master has all of OpenShift's usual files.
+  // A two-node cluster with fencing has all of OpenShift's usual files, but is unsupported even if they are recognized.
   const hasFencing = reported && 'runs' in reported && reported.runs === twoNodesWithFencing;
   const found = masters.some(isRecognized) && !hasFencing ? undefined : reported;
   if (found && found.platformName !== platformOf(inventory).name)
@@ -96,15 +98,18 @@ function reportedByScripts(masters: InspectedMaster[]): Detection | undefined {
   return platformName ? { platformName, evidence } : { runs, evidence };
 }
 
-/** Every inspected master must agree: one whose API server uses all members looks the same if it loses its manifest. */
+/**
+ * etcd counts as external only if every inspected master reports that. A single master looks the same if it has lost
+ * its etcd manifest and its API server is configured with all members.
+ */
 function externalEtcdOn(masters: InspectedMaster[]): Evidence[] | undefined {
   const inspected = masters.flatMap(({ name, node }) => (node.known ? { name, ...node } : []));
   if (inspected.length === 0 || inspected.some(({ value }) => value.externalEtcd === undefined))
     return undefined;
-  return inspected.map(({ name, value, source }) => ({
-    fact: `${name} ${value.systemdEtcd ? 'runs etcd as etcd.service' : 'has no etcd manifest'}, and its API server uses ${value.externalEtcd}`,
-    source,
-  }));
+  return inspected.map(({ name, value, source }) => {
+    const state = value.systemdEtcd ? 'runs etcd as etcd.service' : 'has no etcd manifest';
+    return { fact: `${name} ${state}, and its API server uses ${value.externalEtcd}`, source };
+  });
 }
 
 function systemdEtcdOn(masters: InspectedMaster[]): Pick<Installation, 'systemdEtcd'> {

@@ -54,7 +54,10 @@ export interface MemberLifecycle {
   startsWithoutData: boolean;
   /** A learner becomes a voter without cpr. */
   promotesLearners: boolean;
-  /** Faults that a new member would have too, because nothing on the platform rewrites the files. */
+  /**
+   * Faults that need a manual repair. A new member would have them too, because nothing on the platform rewrites the
+   * files.
+   */
   manualRepairs: readonly ('address-changed' | 'certificate' | 'manifest')[];
   /**
    * Each API server uses only the etcd member on its own master, and the kubelet there may use only that API server.

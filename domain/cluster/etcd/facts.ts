@@ -3,10 +3,14 @@ import { type MemberState, memberStateText } from './assessment/member-state.ts'
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
 export function memberStateFacts(memberStates: MemberState[]): Evidence[] {
-  return memberStates.map(({ master, state, member }) => ({
-    fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${memberStateText[state]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,
-    source: `observation of ${master.name} and the surviving members`,
-  }));
+  return memberStates.map(({ master, state, member }) => {
+    const addresses = valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown';
+    const listed = member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : '';
+    return {
+      fact: `${master.name} (${addresses}): ${memberStateText[state]}${listed}`,
+      source: `observation of ${master.name} and the surviving members`,
+    };
+  });
 }
 
 export function readFacts({ masters }: EtcdObservation): Evidence[] {

@@ -5,7 +5,7 @@ import type { Reading } from '../reading.ts';
 export interface MemberView {
   /** The identity of the member that responds on this master. */
   self: Reading<{ clusterId: string; memberId: string }>;
-  /** Linearizable: without quorum there is no list. */
+  /** The request is linearizable, so the list is unknown if there is no quorum. */
   members: Reading<EtcdMember[]>;
   status: Reading<MemberStatus>;
   /** A linearizable read on this member. */
@@ -13,7 +13,10 @@ export interface MemberView {
   /** Whether each member responds at its client URL, checked from this master. */
   reach: Reading<({ memberId: string } & Health)[]>;
   alarms: Reading<EtcdAlarm[]>;
-  /** The member is alone in a cluster without the objects that the installation created. Only in the brief observation. */
+  /**
+   * Set if the member is alone in its cluster and lacks the objects that the installation created. The detailed etcd
+   * observation does not set this field.
+   */
   isEmpty?: true;
 }
 

@@ -30,7 +30,10 @@ export function signerTrigger(node: string): string {
   return `etcd-serving-${node}.key`;
 }
 
-/** Where the etcd pod archives a removed member's data. Avoids `*`, which reports escape, breaking copy-paste. */
+/**
+ * Matches the directories in which the etcd pod archives a removed member's data. The pattern avoids `*`, because
+ * reports escape that character, and a copied command would then not work.
+ */
 export const archiveDirectories = '/var/lib/etcd/member-removed-archive-20??-??-??-??????';
 
 export function snapshotDirectory(runId: string): string {

@@ -123,11 +123,14 @@ export interface EtcdHost {
   log: Record<EtcdLogSignature, number> & { startedEmpty?: number };
   /** The corruption is in the database, and not only in the WAL or a Raft snapshot. */
   databaseDamaged?: true;
-  /** From the manifest, if a run can edit it to join a cluster. This field and those below: only without an operator. */
+  /**
+   * The peer URL in the manifest, if a run can edit the manifest to join a cluster. This field and those below are set
+   * only on platforms without an etcd operator.
+   */
   peerUrl?: string;
   /** An address that etcd is configured to listen on, and that the node does not have. */
   missingAddress?: string;
-  /** Also true between two long runs of a kubelet that systemd keeps restarting. */
+  /** Also true while systemd is restarting a kubelet that runs for a long time between its exits. */
   kubeletResponds?: boolean;
   apiServerReady?: boolean;
   image?: EtcdImage;
@@ -140,9 +143,9 @@ export interface EtcdImage {
 }
 
 export interface DataDirectory {
-  /** Absent for /var/lib/etcd. */
+  /** Absent if the directory is the default, /var/lib/etcd. */
   path?: string;
-  /** Of its `member` directory. */
+  /** The state of the `member` subdirectory. */
   state: 'present' | 'empty' | 'missing' | 'unknown';
   /** Why the state is unknown. */
   error?: string;

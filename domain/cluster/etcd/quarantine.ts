@@ -9,7 +9,7 @@ export interface QuarantineParameters extends OnPlatform {
   runId: string;
   /** Nodes whose quarantine is next to /var/lib/etcd. Absent in plans up to a11d06fd, whose scripts put it inside. */
   quarantineBeside?: string[];
-  /** By node, where it is not /var/lib/etcd. */
+  /** The data directory of each node that does not use /var/lib/etcd. */
   dataDirectories?: Record<string, string>;
 }
 
@@ -26,14 +26,15 @@ export function dataDirectory({ dataDirectories }: QuarantineParameters, node: s
   return dataDirectories?.[node] ?? defaultDataDirectory;
 }
 
-/** Data is moved by renaming, so it cannot leave its file system. */
+/** Data is moved by renaming it, so the quarantine must be inside a data directory that is its own file system. */
 export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
 
 export function quarantineDirectory(params: QuarantineParameters, node: string): string {
   const { runId, quarantineBeside = [] } = params;
-  return `${dataDirectory(params, node)}${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
+  const separator = quarantineBeside.includes(node) ? '-' : '/';
+  return `${dataDirectory(params, node)}${separator}quarantine-${runId}`;
 }
 
 export function quarantinesOn(

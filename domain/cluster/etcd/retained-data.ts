@@ -16,7 +16,8 @@ export function describeRetainedData(
   { advice }: Platform,
 ): string {
   const run = runId === undefined ? '' : `, from run ${runId}`;
-  const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
+  const contents = empty ? 'a quarantine without data' : kindDescriptions[kind];
+  const what = `${path}: ${contents}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   if (!manifestOut) return `${what}; when no longer needed: sudo rm -rf -- ${shellWord(path)}`;
   return `${what}; contains the etcd manifest: ${advice.onQuarantinedManifest}`;
 }

@@ -5,7 +5,7 @@ import type { DataDirectory, EtcdImage } from './observation.ts';
 /** The minor versions whose files cpr has been compared with. */
 export const testedEtcdVersions = ['3.5', '3.6', '3.7'];
 
-/** The minor version, such as `3.8`, unless it is tested. */
+/** Returns the minor version, such as `3.8`, if cpr has not been tested with it. */
 export function untestedEtcdVersion(version: string | undefined): string | undefined {
   const minor = version?.split('.', 2).join('.');
   // A new cluster records 3.0 until its members have exchanged their versions.
@@ -24,7 +24,10 @@ export function layoutProblem(data: DataDirectory | undefined): string | undefin
   return `etcd keeps its WAL in ${data.walDirectory}, which cpr neither quarantines nor restores (stop etcd, move the WAL to member/wal, and remove --wal-dir)`;
 }
 
-/** Since etcd 3.6, only etcdutl verifies and restores snapshots. Scripts recheck what is unknown here. */
+/**
+ * Since etcd 3.6, only etcdutl verifies and restores snapshots. If the image's programs or version are unknown, this
+ * check passes, and the node scripts check again.
+ */
 export function snapshotToolProblem(image: EtcdImage | undefined): string | undefined {
   if (!image?.programs || image.programs.includes('etcdutl')) return undefined;
   const version = versionOfImage(image);
@@ -45,7 +48,7 @@ function isBefore(version: string, other: string): boolean {
   return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }
 
-/** A learner receives the leader's whole file, and starts a WAL. */
+/** The disk space that a new member needs: it receives the leader's whole database file, and creates a WAL. */
 export function spaceForMember(fileBytes: number): number {
   return fileBytes + 2 * walFileBytes;
 }

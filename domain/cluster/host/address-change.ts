@@ -6,11 +6,11 @@ import type { HostConfiguration } from './configuration.ts';
 /** An address that a kubeadm master's etcd member still uses, although the machine no longer has it. */
 export interface AddressChange {
   from: string;
-  /** What may have replaced it. The new address is known only if there is exactly one. */
+  /** The addresses that may have replaced `from`. The new address is known only if there is exactly one. */
   candidates: string[];
 }
 
-/** For the changes that AddressChange does not repair. */
+/** Advice for the address changes that the AddressChange runbook does not repair. */
 export const addressAdvice = {
   several:
     "Give all masters but one their old addresses again, and then move one at a time. etcd's data is intact: do not restore or delete it.",
@@ -20,23 +20,24 @@ export const addressAdvice = {
 
 type Interface = NonNullable<HostConfiguration['interfaces']>[number];
 
-/** Created by container runtimes, hypervisors and network plugins. */
+/** Matches the interfaces that container runtimes, hypervisors and network plugins create. */
 const internalInterface =
   /^(lo$|docker|br-[\da-f]{12}$|podman|nerdctl|virbr|lx[cd]|veth|cni|flannel|cali|tunl|vxlan|wireguard\.cali|cilium|weave|antrea|ovn|kube-|nodelocaldns)/;
 
-/** Includes a change that was begun by hand, or by a run that was terminated. */
+/** Lists a master's address changes, including one that a person or a terminated run left half finished. */
 export function addressChangesOf(master: MasterObservation): AddressChange[] {
   const lost = lostAddresses(master);
   const stale = stalePeerUrls(master);
   if (lost.length > 0 || !stale) return lost;
-  // A member that was moved to a second network says nothing about the API server's address.
+  // If the machine still has the old address, the member was only moved to a second network, and the API server's
+  // address may be unchanged.
   const { addresses = [] } = valueOf(master.host)?.configuration ?? {};
   return hostsOf(stale.listed)
     .filter((from) => !addresses.includes(from))
     .map((from) => ({ from, candidates: hostsOf(stale.configured).filter((to) => isV6(to) === isV6(from)) }));
 }
 
-/** The addresses in etcd's manifest, `file`, that no interface has. */
+/** Lists the addresses in etcd's manifest that no network interface has. `file` is the path of the manifest. */
 export function lostAddresses({ host, etcd }: MasterObservation): (AddressChange & { file: string })[] {
   const configuration = valueOf(host)?.configuration;
   const { addresses = [], interfaces = [], manifests } = configuration ?? {};
@@ -48,7 +49,10 @@ export function lostAddresses({ host, etcd }: MasterObservation): (AddressChange
     .map((from) => ({ file, from, candidates: candidatesFor(from, unused, configuration!) }));
 }
 
-/** The address used for SSH is no evidence: it may be on a management network, or be a virtual IP. */
+/**
+ * Lists the addresses that may have replaced `old`. The address that cpr uses for SSH gets no preference, because it
+ * may be on a management network, or be a virtual IP.
+ */
 function candidatesFor(
   old: string,
   interfaces: Interface[],
@@ -64,7 +68,8 @@ function candidatesFor(
   const addresses = [...new Set((inSubnet.length > 0 ? inSubnet : usable).map(({ address }) => address))];
   const chosen = addresses.filter((address) => nodeIps.includes(address));
   if (chosen.length > 0) return chosen;
-  // An adapter without an address may be the one that had it, and only be down.
+  // If an adapter has no address, it may be the one that had the old address and is only down. Addresses in other
+  // subnets are then not candidates.
   return inSubnet.length > 0 || idleInterfaces?.length === 0 ? addresses : [];
 }
 
@@ -79,7 +84,10 @@ function bitsOf(address: string): string {
   return tail === undefined ? head : head.padEnd(128 - tail.length, '0') + tail;
 }
 
-/** etcd reads its peer URL from the manifest only when the member is created. */
+/**
+ * Compares the member's registered peer URLs with its manifest. They can differ, because etcd reads the peer URL from
+ * the manifest only when the member is created.
+ */
 export function stalePeerUrls({ host, member }: MasterObservation) {
   const configured = valueOf(host)?.peerUrls;
   const own = valueOf(member?.members)?.find(({ id }) => id === valueOf(member?.self)?.memberId);

@@ -23,7 +23,7 @@ export interface MachineFacts {
   /** The version of each installed binary, and the image in each component's manifest. */
   versions: Partial<Record<Program | 'kubeadm', string>>;
   hostname?: string;
-  /** Except loopback and link-local ones. */
+  /** The machine's addresses, except loopback and link-local ones. */
   addresses?: string[];
   /** The swap files and partitions in use. */
   swap?: string[];
@@ -48,7 +48,7 @@ export interface FileChange {
   change: 'modified' | 'added' | 'removed';
   /** When the file was last written or moved into place, by the node's clock. Absent if it was removed. */
   at?: string;
-  /** Of the current content, or `missing`, or `unknown` if the file is too large or unreadable. */
+  /** The hash of the current content, or `missing`, or `unknown` if the file is too large or unreadable. */
   sha256: string;
   isSymbolicLink: boolean;
   /** From the baseline to the current file, redacted. Each line starts with `-` or `+`. Absent if it is withheld. */

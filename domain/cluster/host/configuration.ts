@@ -26,7 +26,7 @@ export interface HostConfiguration {
   runtime: UnitSettings & { isCriDisabled?: boolean };
   /** Which of the kubelet's kubeconfig, its certificate and etcd's data do not exist. */
   missingState: string[];
-  /** At least one of them exists. */
+  /** Whether the kubelet's kubeconfig, its certificate or etcd's data exists. */
   hasState: boolean;
   manifestDirectory: string;
   /** The kubelet reads every file in the directory, whatever its extension, unless the name starts with a dot. */
@@ -44,7 +44,7 @@ export interface UnitSettings {
 
 interface Listener {
   port: number;
-  /** The kernel shortens it to 15 characters. */
+  /** The process name, which the kernel shortens to 15 characters. */
   process: string;
   pid: number;
 }
@@ -53,17 +53,20 @@ export interface ManifestFile {
   path: string;
   /** The pod that it defines, if that is a control plane component. */
   component?: Component;
-  /** Why it is not a pod. Follows the file's name: `is empty`. */
+  /** Why the file does not define a pod, worded to follow the file's name: `is empty`. */
   error?: string;
   /** Absent if cpr does not understand how the manifest starts the component. */
   settings?: PodSettings;
 }
 
-/** Has only those flag values that cannot be secret. */
+/** The settings of a static pod. Flag values are included only if they cannot be secret. */
 export interface PodSettings {
   image: string;
   flags: string[];
-  /** The flags whose value is a path. `hostPath`: only if a volume puts it elsewhere. `exists`: on the host. */
+  /**
+   * The flags whose value is a path. `hostPath` is set only if a volume maps the path to a different one on the host.
+   * `exists` says whether the file exists on the host.
+   */
   paths: {
     flag: string;
     path: string;
@@ -107,7 +110,7 @@ export type PodMisconfiguration = { file: string } & (
   | { kind: 'manifest-invalid'; error: string }
   | { kind: 'manifest-missing' | 'settings-rejected' | 'encryption-key-missing' }
   | { kind: 'gate-unknown'; gate: string }
-  /** `path`: the error names only the file that the flag points to. */
+  /** `path` is set if the error does not name the flag, but only the file that the flag points to. */
   | { kind: 'flag-rejected'; flag: string; path?: string }
   | {
       kind: 'path-not-mounted' | 'path-missing' | 'etcd-certificate-rejected' | 'etcd-not-trusted';

@@ -21,10 +21,10 @@ export type Reference =
 
 /** One setting, block or whole file that can be reverted by itself. A difference is not necessarily a fault. */
 export interface Difference {
-  /** Stays the same while other parts of the file change. */
+  /** The ID stays the same when other parts of the file change. */
   id: string;
   path: string;
-  /** Of the current content, or `missing`. */
+  /** The hash of the file's current content, or `missing`. */
   sha256: string;
   readBy: Program[];
   /** When the file was last written, by the node's clock. Absent if it is missing. */
@@ -40,11 +40,11 @@ export interface Difference {
   expected: string[];
   /** What is wrong with the file because of this difference, whatever the logs say: `is missing`. */
   defect?: string;
-  /** What is unusual about a whole file, but may be deliberate: `is not valid for 10.0.0.1`. */
+  /** A property of the whole file that is unusual, but may be deliberate: `is not valid for 10.0.0.1`. */
   doubt?: string;
   /** `new`: the pod last worked without it. `deliberate`: it worked with it, or a healthy master has it too. */
   history?: 'new' | 'deliberate';
-  /** Words by which an error points to this difference, besides those in its lines. */
+  /** Text that identifies an error as caused by this difference, in addition to the words in its lines. */
   symptoms?: string[];
   /** How cpr would revert it, as a clause: `kubeadm issues a new certificate and key`. Absent if it cannot. */
   correction?: string;
@@ -52,20 +52,20 @@ export interface Difference {
   consequence?: string;
   /** What a person can do instead, in complete sentences. */
   advice?: string;
-  /** Not observed: what the request says about this difference. */
+  /** What the user chose for this difference. It comes from the request, not from the observation. */
   choice?: 'keep' | 'revert';
 }
 
 /** The smallest set of a master's differences that explains its failure. */
 export interface Blame {
   blamed: Difference[];
-  /** They stay as they are. */
+  /** The remaining differences, which a repair does not revert. */
   others: Difference[];
   /** A file has a defect, or an error points to the difference. Otherwise it is only the most likely one. */
   isCertain: boolean;
 }
 
-/** The usual correction of a setting. */
+/** The usual value of `correction`: only the differing setting is reverted. */
 export const onlyThis = 'only this is changed';
 
 export const referenceNames: Record<Reference, string> = {

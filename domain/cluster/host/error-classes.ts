@@ -13,7 +13,9 @@ interface ErrorClass {
 
 const controllers = ['kube-controller-manager', 'kube-scheduler'] as const;
 
-/** Connections are probed directly. Their errors also linger in logs after every restart. */
+/**
+ * Connection errors are ignored, because cpr probes connections directly, and every restart leaves them in the logs.
+ */
 const connectionErrors =
   'connection refused|connection reset|connection lost|no route to host|timeout|deadline exceeded|context canceled|EOF|GOAWAY|is shutting down|request timed out|leader changed|no leader';
 const staleWatch = 'too old resource version|has been compacted|Too large resource version';
@@ -25,7 +27,7 @@ const aboutWorkload = [
   /Container creation error|[Cc]ontainer start failed|start failed in pod|&Container\{|Error syncing pod|[Mm]ountVolume\./,
 ];
 
-/** The first match decides. */
+/** An error belongs to the first class that matches it. */
 const errorClasses = {
   conversion: { programs: ['kube-apiserver', ...controllers], pattern: /conversion webhook for / },
   webhook: { programs: ['kube-apiserver'], pattern: /Failed calling webhook, failing closed/ },
@@ -57,7 +59,7 @@ const errorClasses = {
   },
   sandbox: {
     programs: ['kubelet'],
-    // Only control plane pods: they use the host's network, so the network plugin cannot be the reason.
+    // Only control plane pods match. They use the host's network, so the network plugin cannot be the reason.
     pattern:
       /Failed to create sandbox for pod.* pod="[\w-]+\/(openshift-)?(etcd|kube-(apiserver|controller-manager|scheduler))-(?!guard|operator)/,
   },

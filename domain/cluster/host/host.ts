@@ -26,9 +26,11 @@ export interface HostState {
   localRead?: Health;
   /** A write through the local API server that changes nothing. Absent if the Node could not be read. */
   write?: WriteProbe;
-  /** Those to whom the local API server denies a permission that they cannot work without. Absent if there are none. */
+  /** The subjects to which the local API server denies an essential permission. Absent if there are none. */
   unauthorized?: Subject[];
-  /** What each port is for, from this master's manifests. Older scripts do not say; see `controlPlanePorts`. */
+  /**
+   * The role of each port, from this master's manifests. Older scripts omit it, and `controlPlanePorts` then applies.
+   */
   ports?: Record<number, PortRole>;
   /** The control plane ports that are open on this master. */
   listening: number[];
@@ -77,7 +79,7 @@ export interface HostUnit extends KubeletUnit {
   name: string;
   /** Failed exits in the last five minutes. Only counted if the unit is down or has just started. */
   recentFailures: number;
-  /** As systemd logs it: `status=1/FAILURE`. */
+  /** The last exit status, as systemd logs it: `status=1/FAILURE`. */
   lastExit?: string;
   /** The log line that explains that exit. */
   error?: string;
@@ -85,7 +87,7 @@ export interface HostUnit extends KubeletUnit {
 
 export type PortRole = 'etcd client' | 'etcd peer' | 'API server' | 'kubelet';
 
-/** The defaults. */
+/** The default ports and their roles. */
 export const controlPlanePorts: Record<number, PortRole> = {
   2379: 'etcd client',
   2380: 'etcd peer',
@@ -95,9 +97,9 @@ export const controlPlanePorts: Record<number, PortRole> = {
 
 export interface BlockedPort {
   port: number;
-  /** As `iptables -S` prints it. */
+  /** The rule that closes the port, as `iptables -S` prints it. */
   rule: string;
-  /** It is closed to the master itself. Otherwise it is closed to everybody else. */
+  /** True if the port is closed to the master itself, and false if it is closed to all other hosts. */
   isLocal: boolean;
 }
 
@@ -112,7 +114,7 @@ export const subjects = ['scheduler', 'controllers', 'administrators'] as const;
 export type Subject = (typeof subjects)[number];
 
 export interface WriteProbe {
-  /** `failed`: etcd refused it. `denied`: admission did. `unknown`: it did not get that far. */
+  /** `failed`: etcd rejected the write. `denied`: admission rejected it. `unknown`: the request reached neither. */
   outcome: 'works' | 'failed' | 'denied' | 'timed out' | 'unknown';
   message: string;
 }

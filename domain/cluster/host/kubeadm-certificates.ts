@@ -16,8 +16,8 @@ export const signerOf: Readonly<Record<string, string>> = {
   'super-admin.conf': 'ca',
 };
 
-/** None of kubeadm's components uses these. A renewal discovers other static pods that do. */
-const forPeople = new Set(['admin.conf', 'super-admin.conf', 'etcd-healthcheck-client']);
+/** None of kubeadm's components uses these certificates. A renewal detects other static pods that use them. */
+const administratorCertificates = new Set(['admin.conf', 'super-admin.conf', 'etcd-healthcheck-client']);
 
 export const dayMs = 86_400_000;
 export const warningDays = 30;
@@ -35,10 +35,10 @@ export function isKubelets({ role }: ControlPlaneCertificate): boolean {
 }
 
 export function isInUse({ role }: ControlPlaneCertificate): boolean {
-  return role !== undefined && !forPeople.has(role);
+  return role !== undefined && !administratorCertificates.has(role);
 }
 
-/** The kubelet's file is missing or cannot be parsed. False if no certificates of kubeadm were read. */
+/** Whether the kubelet's certificate is missing or cannot be parsed. False if no kubeadm certificates were read. */
 export function lacksKubeletCertificate(certificates: readonly ControlPlaneCertificate[]): boolean {
   return certificates.some(isRenewable) && !certificates.some((one) => isKubelets(one) && one.validity);
 }
@@ -48,7 +48,10 @@ export function endsBefore({ validity }: ControlPlaneCertificate, ms: number): b
   return validity !== undefined && Date.parse(validity.notAfter) < ms;
 }
 
-/** A kubelet rotates its own certificate by 90% of its lifetime, which may be shorter than the warning period. */
+/**
+ * Whether a certificate needs renewal. A kubelet rotates its own certificate within 90% of its lifetime, so that one is
+ * due only in the last 10%, which may be shorter than the warning period.
+ */
 export function isDue(certificate: ControlPlaneCertificate, nowMs: number, days = warningDays): boolean {
   const { validity } = certificate;
   if (isRenewable(certificate)) return endsBefore(certificate, nowMs + days * dayMs);

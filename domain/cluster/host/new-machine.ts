@@ -4,10 +4,10 @@ import type { MasterEntry } from '../master-entry.ts';
 
 /** How a kubeadm master is configured, according to its files or to a backup of them. */
 export interface MasterSettings {
-  /** Of the API server: `v1.34.3`. */
+  /** The API server's version, such as `v1.34.3`. */
   version: string;
   images: string[];
-  /** The API server's and etcd's. */
+  /** The address of the API server and etcd. */
   address: string;
   ports: { api: number; client: number; peer: number };
   directories: { data: string; wal: string; certificates: string };
@@ -26,7 +26,10 @@ export interface MasterSettings {
   otherManifests: string[];
 }
 
-/** `open`: the port accepts connections, but presents no certificate. The last two say whose CA has signed it. */
+/**
+ * `open`: the port accepts connections, but presents no certificate. `this-cluster` and `other-cluster`: the port
+ * presents a certificate that was signed by the CA of this cluster or of another one.
+ */
 export const portStates = [
   'closed',
   'unreachable',
@@ -42,13 +45,13 @@ export interface NewMachine {
   id: string;
   hostname: string;
   addresses: string[];
-  /** The address from which it reaches the address in the settings. Empty without a route. */
+  /** The machine's source address on the route to `MasterSettings.address`. Empty if there is no route. */
   sourceAddress: string;
-  /** What shows that it belongs to a cluster, or may hold etcd data. */
+  /** Signs that the machine already belongs to a cluster, or may hold etcd data. */
   state: string[];
   missingPrograms: string[];
   missingPaths: string[];
-  /** Each with the reason. */
+  /** Each entry names the image and the reason why it is missing. */
   missingImages: string[];
   versions: { kubeadm: string; kubelet: string };
   runtimeError?: string;
@@ -57,7 +60,7 @@ export interface NewMachine {
   hasCgroupV1?: true;
   hasSwap: boolean;
   freeBytes: number;
-  /** Compared with the worker's clock. */
+  /** The machine's clock minus the worker's. */
   clockAheadMs: number;
   /** The errors of kubeadm's preflight checks. */
   preflight: { check: string; message: string }[];
@@ -67,10 +70,10 @@ export interface NewMachine {
 
 /** The machine in a plan. */
 export interface PlannedMachine {
-  /** The Node's. */
+  /** The name of the Node. */
   name: string;
   id: string;
-  /** For the API server and etcd. */
+  /** The address that the API server and etcd use. */
   address: string;
   /** The kubelet's address of the other IP family, in a dual-stack cluster. */
   secondAddress?: string;
@@ -93,7 +96,7 @@ export function secondAddresses({ addresses }: NewMachine, settings: MasterSetti
   return addresses.filter((one) => isV6(one) !== isV6(settings.address));
 }
 
-/** For a `PlannedMachine`, after the preflight has found exactly one. */
+/** The `secondAddress` field of a `PlannedMachine`. The preflight checks must have found exactly one such address. */
 export function withSecondAddress(machine: NewMachine, settings: MasterSettings): { secondAddress?: string } {
   const [secondAddress] = secondAddresses(machine, settings);
   return settings.needsSecondAddress && secondAddress ? { secondAddress } : {};
@@ -104,7 +107,7 @@ export function isSecondAddress(nodeIp: string, address: string): boolean {
   return !['', '::', '0.0.0.0'].includes(nodeIp) && isV6(nodeIp) !== isV6(address);
 }
 
-/** Another master's `--node-ip`, with this machine's address of each family. */
+/** Adapts another master's `--node-ip` to this machine, by replacing the address of each IP family. */
 export function nodeIpFor(
   old: string,
   { address, secondAddress = address }: Pick<PlannedMachine, 'address' | 'secondAddress'>,

@@ -9,7 +9,10 @@ interface KubeletOnPlatform {
   observation: OnPlatform;
 }
 
-/** The fault in the certificate that the kubelet would start with, regardless of its subject. Follows "is". */
+/**
+ * The fault in the certificate that the kubelet would start with, regardless of its subject. The text completes "the
+ * certificate is …".
+ */
 export function clientFileFault(observed: KubeletOnPlatform): string | undefined {
   const fault = currentFileFault(observed.kubelet);
   if (!needsRelinkedKubeconfig(observed)) return fault;

@@ -40,7 +40,7 @@ export interface KubeletEvidence {
   runtime?: 'answers' | 'silent' | 'unknown';
   /** `kubelet-server-current.pem`. Without it `oc logs` and `oc exec` fail. */
   servingCertificate?: { state: 'missing' | 'unreadable' } | ({ state: 'present' } & CertificateFacts);
-  /** From the kubelet's flags. Absent where they are fixed: see `pathsOf`. */
+  /** The paths from the kubelet's flags. Absent on platforms with fixed paths; see `pathsOf`. */
   paths?: KubeletPaths;
   /** The container runtime's systemd unit, where there is a choice. */
   runtimeUnit?: string;
@@ -48,7 +48,7 @@ export interface KubeletEvidence {
   etcdWouldStartEmpty?: true;
   /** Whether this master's kube-controller-manager is configured to sign CSRs. Absent if an operator configures it. */
   signsCsrs?: boolean;
-  /** Only on a master that normally holds the CA's key, and only if its kubelet may need a certificate. */
+  /** Only read on a master that normally holds the CA's key, and only if its kubelet may need a certificate. */
   issuer?: LocalIssuer;
 }
 

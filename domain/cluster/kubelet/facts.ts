@@ -17,7 +17,8 @@ export function kubeletFacts(master: MasterObservation): Evidence[] {
     `Node ${master.name}`,
     ({ ready, readyReason, readyMessage, leaseRenewedAt }) => {
       const why = [readyReason, readyMessage].filter((part) => part !== '').join(': ');
-      return `Ready=${ready}${why === '' ? '' : ` (${why})`}, Lease renewed ${leaseRenewedAt ?? 'never'}`;
+      const reason = why === '' ? '' : ` (${why})`;
+      return `Ready=${ready}${reason}, Lease renewed ${leaseRenewedAt ?? 'never'}`;
     },
   );
   if (!kubelet.known)
@@ -60,8 +61,11 @@ function certificateFact({ clientCertificate: certificate }: KubeletEvidence): s
       return `a symlink to ${certificate.target}, which is missing`;
     case 'corrupt':
       return `corrupt (${certificate.detail})`;
-    case 'present':
-      return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}, issued by ${certificate.issuer}, valid until ${certificate.notAfter}${certificate.isSymlink ? '' : ', a regular file instead of a symlink'}`;
+    case 'present': {
+      const subject = `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}`;
+      const fileType = certificate.isSymlink ? '' : ', a regular file instead of a symlink';
+      return `${subject}, issued by ${certificate.issuer}, valid until ${certificate.notAfter}${fileType}`;
+    }
   }
 }
 
@@ -82,10 +86,8 @@ function bootstrapFact({ bootstrap }: KubeletEvidence): string {
   const { file, accepted, detail, tokenSubject, tokenExpiresAt } = bootstrap;
   if (file.state === 'missing') return 'missing';
   if (file.state === 'unreadable') return `cannot be parsed (${file.detail})`;
-  const token =
-    tokenSubject === undefined
-      ? ''
-      : `, token for ${tokenSubject}, ${tokenExpiresAt === undefined ? 'no expiry' : `expires ${tokenExpiresAt}`}`;
+  const expiry = tokenExpiresAt === undefined ? 'no expiry' : `expires ${tokenExpiresAt}`;
+  const token = tokenSubject === undefined ? '' : `, token for ${tokenSubject}, ${expiry}`;
   const result = accepted === 'yes' ? 'accepted' : `${accepted} (${detail})`;
   return `${result}${token}, server ${file.server}`;
 }

@@ -4,7 +4,10 @@ import type { ObservedKubelet } from './classification/classes.ts';
 import { mismatchesOf } from './csr.ts';
 import { csrPredicate } from './names.ts';
 
-/** Object timestamps use the API server's clock, kubelet timestamps the node's. Both are compared on the former. */
+/**
+ * Object timestamps use the API server's clock, and kubelet timestamps use the node's. These functions convert both to
+ * the API server's clock before they compare them.
+ */
 
 /** Both timestamps are truncated to seconds, so each may be off by almost one. */
 const toleranceMs = 1000;

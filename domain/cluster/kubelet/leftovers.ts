@@ -20,9 +20,10 @@ export function leftoversOn(kubelet: KubeletEvidence, open: readonly string[]): 
   const { traces, bootstrap } = kubelet;
   const by = traces.runs.find(({ holdsBootstrap }) => holdsBootstrap);
   const belongsToOpenRun = by !== undefined && open.includes(by.runId);
+  const credential = by ? { by } : {};
   return {
     runs: traces.runs.filter((run) => !open.includes(run.runId) && isLeftover(run, kubelet)),
-    ...(isTemporary(bootstrap) && !belongsToOpenRun ? { credential: by ? { by } : {} } : {}),
+    ...(isTemporary(bootstrap) && !belongsToOpenRun && { credential }),
     lockHeld: traces.lockHeld && open.length === 0,
     // An open run may still need the data that the etcd pod quarantined.
     etcd: (traces.etcd ?? []).filter(({ runId }) =>

@@ -52,7 +52,8 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 function rootCauseOf(finding: Finding, found: Finding[]): Finding {
   const { code } = finding;
   const [causedBy, causedOnMastersBy] = [possibleCausesOf(code), possibleCausesOnMastersOf(code)];
-  // A master's fault and a cluster-wide outage can each list the other, so no finding is visited twice.
+  // A master's fault and a cluster-wide outage can each be a possible cause of the other. Visited findings are removed,
+  // so that the recursion ends.
   const others = found.filter((one) => one !== finding);
   const candidates = others.filter((one) => !isUnconfirmed(one) && !one.doesNotExplain?.includes(code));
   const cause =
@@ -76,7 +77,10 @@ function causeOnMasters({ failedOn }: Finding, candidates: Finding[]): Finding |
   return new Set(causes.map(({ node }) => node)).size >= failedOn.needed ? causes[0] : undefined;
 }
 
-/** With two headlines, a warning means unconfirmed or not yet an outage, so it cannot explain other findings. */
+/**
+ * If a definition has two headlines, its warning means that the fault is unconfirmed or not yet an outage. Such a
+ * warning cannot explain other findings.
+ */
 function isUnconfirmed({ code, severity }: Finding): boolean {
   return severity === 'warning' && typeof findings[code].headline !== 'string';
 }

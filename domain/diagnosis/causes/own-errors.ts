@@ -30,7 +30,7 @@ export function ownErrorsOf(
   if (isComponent(program) && !unit)
     return isWaitingForUnit(master, program)
       ? []
-      : withServerSide(
+      : withEtcdRejection(
           master,
           program,
           fatalErrorOf(master, program) ?? componentErrors(master, program, observation),
@@ -43,7 +43,10 @@ export function ownErrorsOf(
   return [{ fact, source: `ssh ${master.name}: journalctl -u ${name}` }];
 }
 
-/** How a container ended does not explain why nothing has started it again. */
+/**
+ * Whether the component is down only because the kubelet or the runtime is stopped. The container's last exit is then
+ * irrelevant, because it does not explain why the container was not restarted.
+ */
 function isWaitingForUnit(master: MasterObservation, component: Component): boolean {
   const main = mainContainerOf(master, component);
   const hasCrashed = hasOwnCrash(main) && explainsItself(main?.lastExit);
@@ -52,8 +55,8 @@ function isWaitingForUnit(master: MasterObservation, component: Component): bool
   );
 }
 
-/** If etcd rejects a certificate, the API server logs only a timeout. */
-function withServerSide(master: MasterObservation, component: Component, own: Evidence[]): Evidence[] {
+/** Adds etcd's error if it rejects the API server's certificate, because the API server logs only a timeout. */
+function withEtcdRejection(master: MasterObservation, component: Component, own: Evidence[]): Evidence[] {
   if (component !== 'kube-apiserver' || !own.some(({ fact }) => isAboutConnection(fact))) return own;
   const rejected = valueOf(master.programs)?.errors.find((error) => errorClassOf(error) === 'rejectedClient');
   return rejected ? [loggedFact(master, rejected), ...own] : own;
@@ -92,7 +95,10 @@ function componentErrors(
   return [...state, ...fromKubelet, ...events, ...loggedBy(master, component)];
 }
 
-/** An exit code of 0 or 137 follows a signal, and the kubelet's events say why it sent one. */
+/**
+ * Whether the exit itself shows why the container failed. Exit codes 0 and 137 usually follow a signal from the
+ * kubelet, whose events then give the reason.
+ */
 function explainsItself(exit: Exit | undefined): boolean {
   return (
     exit !== undefined &&
@@ -104,15 +110,17 @@ function explainsItself(exit: Exit | undefined): boolean {
 function describeContainer({ name, restarts, lastExit, waiting }: ContainerState): string {
   if (!lastExit) return `${name} is waiting: ${waiting}`;
   const { code, reason, error = waiting } = lastExit;
-  const details = [...(['', 'Error', 'Completed'].includes(reason) ? [] : [reason]), restartsOf(restarts)];
-  return `${name} exited with code ${code} (${details.join(', ')})${error === undefined ? '' : `: ${error}`}`;
+  const isGeneric = ['', 'Error', 'Completed'].includes(reason);
+  const details = isGeneric ? restartsOf(restarts) : `${reason}, ${restartsOf(restarts)}`;
+  const message = error === undefined ? '' : `: ${error}`;
+  return `${name} exited with code ${code} (${details})${message}`;
 }
 
 function restartsOf(count: number): string {
   return `${count} ${count === 1 ? 'restart' : 'restarts'}`;
 }
 
-/** Errors that have stopped may belong to an earlier fault. */
+/** Returns only the errors that a program is still logging, because older ones may belong to an earlier fault. */
 export function loggedBy(
   master: MasterObservation,
   program: Program,

@@ -23,7 +23,7 @@ export type Part =
 
 interface Dependencies {
   needs: Part[];
-  /** For a part that the masters provide together: what it needs on enough of them. */
+  /** For a part that the masters provide together, the parts that must work on enough of those masters. */
   runsOn?: Part[];
 }
 

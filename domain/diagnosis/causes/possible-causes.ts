@@ -5,10 +5,13 @@ import { dependenciesOnMasters, type Part, withDependencies } from './parts.ts';
 const expired = 'ControlPlaneCertificatesExpired';
 const invalid = 'ControlPlaneCertificateInvalid';
 const rollouts: FindingCode[] = ['MasterUpdating', 'EtcdRollOut', 'RevisionRollOut'];
-/** A member of a separate cluster appears to have been removed, and no runbook repairs a machine that cpr does not know. */
+/**
+ * These findings explain a member fault, so that no member repair is proposed. A member that formed a separate cluster
+ * only appears to have been removed, and no runbook repairs a machine with an unknown host key.
+ */
 const hidesMember: FindingCode[] = ['EtcdSplit', 'HostKeyRejected'];
 /** These keep the kubelet from replacing a static pod. */
-const stalesPods: FindingCode[] = ['KubeletClientCredentialLost', 'NodeNotReady'];
+const blocksPodUpdates: FindingCode[] = ['KubeletClientCredentialLost', 'NodeNotReady'];
 
 /** The causes that do not follow from the graph in `parts.ts`. Add a row only if a recorded outage needs it. */
 const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
@@ -58,12 +61,12 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
     'EtcdDataInconsistent',
     'EtcdDiskSlow',
     'EtcdAddressesUnreached',
-    ...stalesPods,
+    ...blocksPodUpdates,
   ],
   BackupOverdue: ['BackupFailed'],
 
   // The API, and what uses it.
-  ApiServerUnhealthy: stalesPods,
+  ApiServerUnhealthy: blocksPodUpdates,
   ApiRequestsFailing: ['ClockSkew', invalid, 'EtcdSplit', ...rollouts],
   WritesRefused: ['EtcdDataInconsistent', 'AdmissionFailing'],
   NodesLostTogether: ['AdmissionFailing'],
@@ -93,7 +96,7 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
 export function possibleCausesOf(code: FindingCode): FindingCode[] {
   const { symptomOf, breaks } = findings[code];
   const derived = symptomOf ? findingsThatBreak(withDependencies(symptomOf)) : [];
-  // Of two findings that break the same part, the earlier one is the deeper fault.
+  // If two findings break the same part, only the one that is listed first in `finding.ts` can cause the other.
   const isDeeper = (other: FindingCode) =>
     findings[other].breaks !== breaks || findingCodes.indexOf(other) < findingCodes.indexOf(code);
   return [...derived.filter(isDeeper), ...(specialCauses[code] ?? [])];

@@ -39,7 +39,10 @@ export function explainUnresolvedName(
   };
 }
 
-/** On one of several masters, a failed lookup says nothing about the endpoint. */
+/**
+ * Explains why a kubelet cannot reach the API although the local API server responds. A failed DNS lookup is blamed on
+ * the endpoint only if this is the only master, because the name may still resolve on the others.
+ */
 export function explainCutOff(
   master: MasterObservation,
   isOnlyMaster: boolean,

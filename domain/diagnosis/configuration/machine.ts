@@ -7,7 +7,7 @@ import { listOf } from '../../text.ts';
 import type { Occurrence } from '../definition.ts';
 import { configurationOf } from './units.ts';
 
-/** Nothing that made the machine a master is left: no manifest, no kubelet credential and no etcd data. */
+/** Whether the machine was reset: it has no control plane manifest, no kubelet credential and no etcd data. */
 export function isReset(master: MasterObservation): boolean {
   const { hasState, manifests = [] } = configurationOf(master) ?? {};
   return hasState === false && !manifests.some(({ component, error }) => component ?? error);

@@ -16,7 +16,7 @@ interface Advice {
 
 type Kind = PodMisconfiguration['kind'];
 
-/** Also ends the kubelet's backoff, which can last five minutes. */
+/** Restarting the kubelet also ends its backoff for a failing container, which can last five minutes. */
 const restartKubelet = 'sudo systemctl restart kubelet';
 
 const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advice } = {
@@ -35,7 +35,7 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     problem: 'has no manifest',
     detail: `${file} is missing or defines another pod`,
     fix: 'Find the manifest or a backup of it, and put it back.',
-    commands: [`sudo find /etc /root /home /tmp -name ${shellWord(`${file.split('/').at(-1)}*`)}`],
+    commands: [`sudo find /etc /root /home /tmp -name ${shellWord(backupPattern(file))}`],
   }),
   'settings-rejected': ({ file }) => ({
     problem: 'rejects its settings',
@@ -75,13 +75,16 @@ const advice: { [K in Kind]: (found: PodMisconfiguration & { kind: K }) => Advic
     detail: `${flag} names ${path}, but no volume in ${file} mounts that path into the container`,
     fix: 'Add a hostPath volume and a volumeMount for the file, or correct the flag.',
   }),
-  'path-missing': ({ file, flag, path, hostPath }) => ({
-    problem: 'needs a missing file',
-    detail: `${flag} in ${file} names ${path}, ${hostPath ? `but its volume leads to ${hostPath}, ` : ''}which does not exist on the node`,
-    fix: hostPath
-      ? 'Correct the volume or the flag, or restore the file.'
-      : 'Restore the file, or correct the flag.',
-  }),
+  'path-missing': ({ file, flag, path, hostPath }) => {
+    const volume = hostPath ? `but its volume leads to ${hostPath}, ` : '';
+    return {
+      problem: 'needs a missing file',
+      detail: `${flag} in ${file} names ${path}, ${volume}which does not exist on the node`,
+      fix: hostPath
+        ? 'Correct the volume or the flag, or restore the file.'
+        : 'Restore the file, or correct the flag.',
+    };
+  },
   'image-unavailable': ({ file, image }) => ({
     problem: 'cannot get its image',
     detail: `${file} names ${image}, which is not on the node and could not be pulled`,
@@ -146,4 +149,9 @@ export function explainPod<K extends Kind>(
     fix,
     commands,
   };
+}
+
+/** Matches the file's name with any suffix, such as `.bak`. */
+function backupPattern(file: string): string {
+  return `${file.split('/').at(-1)}*`;
 }

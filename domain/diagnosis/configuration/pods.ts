@@ -87,7 +87,9 @@ const image: Rule = ({ master, component, file, settings }) => {
     : undefined;
 };
 
-/** A changed limit makes a new pod, whose restart count starts at zero. */
+/**
+ * Changing the limit creates a new pod, whose restart count starts at zero, so the count refers to the current limit.
+ */
 const memoryLimit: Rule = ({ master, component, file, settings: { memoryLimit: limit } }) => {
   const main = mainContainerOf(master, component);
   if (!limit || (main?.running && main.restarts < 2)) return undefined;
@@ -136,7 +138,10 @@ const featureGate: Rule = ({ file, error }) => {
   return gate === undefined ? undefined : { kind: 'gate-unknown', file, gate };
 };
 
-/** The API server runs, but never becomes ready. A KMS plugin that is down causes other errors. */
+/**
+ * Without its encryption key, the API server runs but never becomes ready. A KMS plugin that is down causes different
+ * errors, which do not match.
+ */
 const encryption: Rule = ({ master, component, file }) => {
   const lacksKey = errorsOn(master).some(
     ({ program, message, ongoing }) =>
@@ -162,7 +167,7 @@ const flags: Rule = ({ file, settings, error }) => {
 /** These errors of etcd name a flag, but are about its data or its membership. */
 const aboutEtcdData = /data-dir|wal-dir|member/;
 
-/** The API server reports only a timeout, whatever keeps it from a healthy etcd. */
+/** Finds why the API server cannot use a healthy etcd. The API server reports only a timeout for every such fault. */
 const etcdClient: Rule = (pod) => {
   const { master, component, file, settings } = pod;
   const etcd = valueOf(master.etcd);
@@ -177,7 +182,7 @@ const etcdClient: Rule = (pod) => {
   };
   if (/handshake failed: .*unknown authority/.test(logged)) return blame('etcd-not-trusted', '--etcd-cafile');
   if (!isAboutConnection(logged) && !logged.includes('tls:')) return undefined;
-  // Another client may be the one that etcd rejects, so the API server must have given up too.
+  // etcd may be rejecting a different client, so the API server must also have logged a TLS error or a timeout.
   const isRejected =
     /remote error: tls|deadline exceeded/.test(logged) &&
     errorsOn(master).some((error) => errorClassOf(error) === 'rejectedClient');

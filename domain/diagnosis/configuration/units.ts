@@ -28,16 +28,16 @@ export function explainStoppedUnit(master: MasterObservation, program: 'kubelet'
   const state = configurationOf(master)?.[program].unitFile;
   const isOff = state === 'disabled' || state === 'masked';
   const misconfiguration: UnitMisconfiguration = { kind: isOff ? `unit-${state}` : 'unit-stopped', unit };
-  const what = `${program === 'kubelet' ? 'the kubelet' : 'the container runtime'} on ${master.name}`;
+  const subject = program === 'kubelet' ? 'the kubelet' : 'the container runtime';
+  const unitState = isOff ? `stopped and ${state}` : 'stopped';
+  const atBoot = isOff ? `, and ${unit}.service is ${state}, so it does not start at boot` : '';
+  const start = isOff ? `sudo systemctl enable --now ${unit}` : `sudo systemctl start ${unit}`;
   return {
     misconfiguration,
-    headline: `${master.name}'s ${unit} is stopped${isOff ? ` and ${state}` : ''}`,
-    sentence: `${what} is not running${isOff ? `, and ${unit}.service is ${state}, so it does not start at boot` : ''}`,
+    headline: `${master.name}'s ${unit} is ${unitState}`,
+    sentence: `${subject} on ${master.name} is not running${atBoot}`,
     fix: 'Start it, unless it was stopped on purpose.',
-    commands: [
-      ...(state === 'masked' ? [`sudo systemctl unmask ${unit}`] : []),
-      `sudo systemctl ${isOff ? 'enable --now' : 'start'} ${unit}`,
-    ],
+    commands: state === 'masked' ? [`sudo systemctl unmask ${unit}`, start] : [start],
   };
 }
 
@@ -83,7 +83,7 @@ export function explainKubeletExit(master: MasterObservation, error: string): Ex
   };
 }
 
-/** Follows a changed policy, or a power loss while the file was written. */
+/** The kubelet rejects a checkpoint after its policy has changed, or after a power loss while it wrote the file. */
 function explainCheckpoint({ name }: MasterObservation, error: string): Explanation | undefined {
   const [, file] = /checkpoint file \\*"(\/[^"\\]+_state)\b/.exec(error) ?? [];
   if (file === undefined) return undefined;
@@ -109,10 +109,11 @@ export function explainConfigError(
     !/validate kubelet configuration|invalid plugin config|invalid disabled plugin/.test(error)
   )
     return undefined;
+  const problem = error.includes('no such file') ? 'missing' : 'invalid';
   return {
     misconfiguration: { kind: 'unit-config-invalid', unit, file },
     headline: `${master.name}'s ${unit} cannot load its configuration`,
-    sentence: `on ${master.name}, ${unit} exits at every start, because ${file} is ${error.includes('no such file') ? 'missing' : 'invalid'}`,
+    sentence: `on ${master.name}, ${unit} exits at every start, because ${file} is ${problem}`,
     ...editAndRestart('Correct or restore the file', file, unit),
   };
 }
@@ -123,7 +124,7 @@ export function explainRunningRuntime(master: MasterObservation): Explanation | 
   const { configFile: file, cgroupDriver, isCriDisabled } = runtime ?? {};
   const unit = 'containerd';
   if (!file || !kubelet) return undefined;
-  // A runtime that lists containers has not read the file yet.
+  // If the runtime still lists containers, it has not loaded the changed file yet.
   if (isCriDisabled && !valueOf(master.programs)?.containers)
     return {
       misconfiguration: { kind: 'cri-disabled', unit, file },
@@ -142,8 +143,9 @@ export function explainRunningRuntime(master: MasterObservation): Explanation | 
 }
 
 /**
- * Different files prove nothing, because a recent kubelet takes the driver from the runtime. In a real mismatch, runc
- * rejects the cgroup path, or the pods keep being stopped, even an etcd that has no error of its own.
+ * Different drivers in the two configuration files are not enough, because a recent kubelet takes the driver from the
+ * runtime. In a real mismatch, runc rejects the cgroup path, or pods keep being stopped, including an etcd that has no
+ * error of its own.
  */
 function showsDriverMismatch({ programs }: MasterObservation): boolean {
   const { errors = [], containers = [] } = valueOf(programs) ?? {};
@@ -197,7 +199,10 @@ function editAndRestart(change: string, file: string, unit: string): Pick<Explan
   };
 }
 
-/** kubeadm does not order the two units, so this is common during a boot. */
+/**
+ * Explains a kubelet that exited because it started before the container runtime. This is common during a boot, because
+ * kubeadm does not order the two units.
+ */
 export function explainEarlyStart(
   master: MasterObservation,
   { restarts, error = '' }: HostUnit,

@@ -13,7 +13,7 @@ import {
 import { errorsOn, isMentioned } from './mentions.ts';
 import { isExplained, suspectsOf } from './suspects.ts';
 
-/** Until then, a component that is down without a crash may only be starting. */
+/** For this long after the kubelet starts, a component that is down without a crash may still be starting. */
 const STARTUP_SECONDS = 30;
 const DAY_SECONDS = 86_400;
 
@@ -58,7 +58,9 @@ function unusableByCpr(all: Difference[], causes: Finding[]): Difference[] {
   return all.filter(({ readBy, path, choice }) => readBy.length === 0 && choice !== 'keep' && isNamed(path));
 }
 
-/** Nothing depends on the controller manager or the scheduler. */
+/**
+ * A fault in the controller manager or the scheduler cannot make another program fail, because none depends on them.
+ */
 function mayAffect(program: Program, failing: Program[]): boolean {
   return failing.includes(program) || (program !== 'kube-controller-manager' && program !== 'kube-scheduler');
 }
@@ -67,7 +69,10 @@ function isReadBy({ readBy }: Difference, programs: Program[]): boolean {
   return readBy.some((program) => programs.includes(program));
 }
 
-/** Every repair restarts the kubelet, so a defect in its files cannot wait. */
+/**
+ * Narrows the confirmed differences to those in the files of the failing programs, if there are any. A defect in the
+ * kubelet's files is kept too, because every repair restarts the kubelet.
+ */
 function nearest(proven: Difference[], failing: Program[]): Difference[] {
   const hasDefect = (path: string) => proven.some((one) => one.path === path && one.defect !== undefined);
   // An error about a defect also quotes the harmless lines around it.
@@ -90,7 +95,10 @@ function mayBeStarting(master: MasterObservation, causes: Finding[]): boolean {
   return kubelet?.recentFailures === 0 && secondsSince(kubelet.startedAt, master) < STARTUP_SECONDS;
 }
 
-/** While a static pod works, the kubelet and the runtime are not what keeps another from working, unless it was never started. */
+/**
+ * If any static pod works, the configuration of the kubelet or the runtime is an unlikely reason for another pod's
+ * failure, unless that pod was never started.
+ */
 function isPlausible(difference: Difference, failing: Program[], master: MasterObservation): boolean {
   if (isReadBy(difference, failing) || difference.readBy.some(isComponent)) return true;
   const runsPods = components.some((component) => respondsLocally(master, component));
@@ -105,21 +113,27 @@ function wasNotStarted(master: MasterObservation, component: Component): boolean
 /** In the file that was written last, the differences that look most like a mistake. */
 function mostLikely(candidates: Difference[], master: MasterObservation): Difference[] {
   const suspicious = candidates.filter((one) => suspicionOf(one, master) > 0);
-  // A missing file has no time, and may never have existed.
+  // A missing file sorts last: it has no modification time, and may never have existed.
   const [latest] = suspicious.toSorted((one, other) => (other.at ?? '').localeCompare(one.at ?? '', 'en'));
   const inFile = suspicious.filter(({ path }) => path === latest?.path);
   const highest = Math.max(...inFile.map((one) => suspicionOf(one, master)));
   return inFile.filter((one) => suspicionOf(one, master) === highest);
 }
 
-/** Most differences from the defaults are needed, so reverting several on a guess would add faults. */
+/**
+ * Requires the user's choice if several differences from the defaults are equally likely. Most such settings are
+ * needed, so reverting all of them would cause new faults.
+ */
 function withAmbiguity(likely: Difference[]): Difference[] {
   if (likely.filter(({ reference }) => reference === 'defaults').length < 2) return likely;
   const consequence = 'most of these settings are probably deliberate';
   return likely.map((one) => Object.assign({ consequence }, one));
 }
 
-/** People add and tune settings on purpose. They rarely change or remove what the installer wrote. */
+/**
+ * Scores how likely a difference is to be a mistake, from 0 to 4. Administrators often add and tune settings on
+ * purpose, but rarely change or remove what the installer wrote.
+ */
 function suspicionOf(
   { change, history, reference, at, sha256 }: Difference,
   master: MasterObservation,
@@ -127,21 +141,24 @@ function suspicionOf(
   const isAltered = change === 'changed' || change === 'removed';
   const isRecent = secondsSince(at, master) < DAY_SECONDS;
   if (sha256 === 'unknown') return 0;
-  // A pod can be ready although it does not do its job.
+  // A recent edit stays a suspect even if the pod ran with it, because a pod can be ready without doing its job.
   if (history === 'deliberate') return isAltered && isRecent && reference === 'installer' ? 1 : 0;
   if (reference === 'defaults') return isRecent || sha256 === 'missing' ? 2 : 0;
   if (isAltered) return 4;
   return history === 'new' ? 3 : 2;
 }
 
-/** Every cluster differs from the defaults, and nothing reads some credentials, so those are not listed. */
+/**
+ * The differences that are shown but not blamed. Differences from the defaults are omitted, because every cluster has
+ * them, and so are credentials that no program reads.
+ */
 function othersThan(blamed: Difference[], all: Difference[]): Difference[] {
   return all.filter(
     (one) => !blamed.some(({ id }) => id === one.id) && one.reference !== 'defaults' && one.readBy.length > 0,
   );
 }
 
-/** Whether the differences may be reverted without asking for more than an approval. */
+/** Whether cpr can revert every blamed difference, and the user has chosen to revert those that have a consequence. */
 export function isRevertible({ blamed }: Blame): boolean {
   return blamed.every(
     ({ correction, consequence, choice }) =>

@@ -11,7 +11,7 @@ export function describeBlame(node: string, { blamed, isCertain }: Blame): strin
 export function describeDifference(difference: Difference): string {
   const { path, defect, doubt, reference, setting, sha256, found, expected } = difference;
   if (defect ?? doubt) return `${path} ${defect ?? doubt}`;
-  if (setting === undefined) return `${path} is ${sha256 === 'missing' ? 'missing' : 'empty'}`;
+  if (setting === undefined) return sha256 === 'missing' ? `${path} is missing` : `${path} is empty`;
   const name = referenceNames[reference];
   if (found.length === 0) return `${path} lacks ${summaryOf(expected)}, which ${name} has`;
   if (expected.length === 0) return `${path} has ${summaryOf(found)}, which ${name} does not have`;
@@ -19,7 +19,8 @@ export function describeDifference(difference: Difference): string {
 }
 
 function summaryOf([first = '', second]: string[]): string {
-  return `"${cutMiddle(first.replace(/^(\s|\\t)*(- )?/, ''), 120)}${second === undefined ? '' : ' …'}"`;
+  const text = cutMiddle(first.replace(/^(\s|\\t)*(- )?/, ''), 120);
+  return second === undefined ? `"${text}"` : `"${text} …"`;
 }
 
 /** The lines that reverting removes and adds. */

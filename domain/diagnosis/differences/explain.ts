@@ -12,7 +12,9 @@ import { blameOn, isRevertible } from './blame.ts';
 import { describeBlame, describeDifference } from './describe.ts';
 import { suspectsOf } from './suspects.ts';
 
-/** Makes the differences that explain a failure its cause, whichever findings report that failure. */
+/**
+ * Reports the differences that explain a failure as its cause, and the findings about that failure as their effects.
+ */
 export function explainByDifferences(findings: Finding[], observation: Observation): Finding[] {
   const causes = findings.filter((one) => isCause(one) && one.severity !== 'info');
   const blames = observation.masters.flatMap((master) => {
@@ -20,7 +22,8 @@ export function explainByDifferences(findings: Finding[], observation: Observati
     const own = causes.filter((cause) => suspectsOf(cause, master).length > 0);
     return blame && !own.some((cause) => hasBetterRemedy(cause, blame)) ? { master, blame, own } : [];
   });
-  // One master's mistake makes the others fail too.
+  // A mistake on one master can make the others fail too. If a difference is confirmed or chosen on any master, the
+  // guesses for the other masters are dropped.
   const proven = blames.filter(({ blame }) => blame.isCertain || isChosen(blame));
   return (proven.length > 0 ? proven : blames).reduceRight((all, { master, blame, own }) => {
     const effects = own.filter((cause) => endsWithRepairOf(cause, blames.length));
@@ -43,7 +46,10 @@ function hasBetterRemedy(cause: Finding, blame: Blame): boolean {
   );
 }
 
-/** A correction makes an intended change work. It is the wrong repair for a line that was mistyped or deleted. */
+/**
+ * Whether the edit looks intentional. ConfigurationRepair makes such an edit work, which is the wrong repair for a line
+ * that was mistyped or deleted.
+ */
 function isIntended({ change, setting, expected }: Difference, found: Finding['misconfiguration']): boolean {
   if (change === 'added' || found?.kind === 'swap-enabled') return true;
   const wasCredential = expected.some((line) => /\.(crt|key|pub|conf)$/.test(line));
@@ -100,10 +106,14 @@ function causeOf(
 function headlineFor(node: string, program: Program, { blamed, isCertain }: Blame): string {
   if (blamed.every(({ readBy }) => readBy.length === 0))
     return `the administrator's kubeconfig on ${node} is unusable`;
-  return `${programNames[program]} on ${node} ${isCertain ? 'is' : 'may be'} misconfigured`;
+  const verb = isCertain ? 'is' : 'may be';
+  return `${programNames[program]} on ${node} ${verb} misconfigured`;
 }
 
-/** A rule may have blamed the same file in better words, or the flag that merely names the damaged file. */
+/**
+ * Chooses between the finding's sentence and the description of the differences. The finding's sentence is clearer if
+ * it names the same files, but it may only name the flag that points to the damaged file.
+ */
 function combinedSentence({ sentence, misconfiguration }: Finding, blame: Blame, blamed: string): string {
   if (!misconfiguration || !blame.isCertain) return `${sentence} ${blamed}`;
   const namesNoSetting = misconfiguration.kind === 'settings-rejected';
@@ -115,7 +125,7 @@ function misconfiguredProgram({ blamed }: Blame, failing: Program[]): Program {
   return readers.find((one) => failing.includes(one)) ?? readers[0] ?? 'kubelet';
 }
 
-/** A finding with another runbook states another cause. */
+/** Whether the finding is about this program's configuration. One that names an unrelated runbook has another cause. */
 function isAbout(cause: Finding, program: Program, master: MasterObservation): boolean {
   const hasOtherRunbook = 'runbook' in cause.remedy && !cause.remedy.runbook.startsWith('Configuration');
   return !hasOtherRunbook && faultsIn(cause, master).some((fault) => fault.program === program);
@@ -132,11 +142,14 @@ function remedyFor(
   const { blamed } = blame;
   const consequences = [...new Set(blamed.flatMap(({ consequence }) => consequence ?? []))];
   const ids = blamed.every(({ correction }) => correction) && blamed.map(({ id }) => id).join();
-  const sentences = [
-    ...(ids ? [`cpr does not revert this unless you choose to, because ${listOf(consequences)}.`] : []),
-    ...new Set(blamed.flatMap(({ advice }) => advice ?? [])),
-    ...(ids ? [`To revert it, run \`cpr recover ${cluster} --revert ${ids}\`.`] : []),
-  ];
+  const advice = [...new Set(blamed.flatMap((one) => one.advice ?? []))];
+  const sentences = ids
+    ? [
+        `cpr does not revert this unless you choose to, because ${listOf(consequences)}.`,
+        ...advice,
+        `To revert it, run \`cpr recover ${cluster} --revert ${ids}\`.`,
+      ]
+    : advice;
   const edited = blamed.filter(isEditable).map(({ path }) => path);
   const units = program === 'runtime' ? [] : ['sudo systemctl restart kubelet'];
   const commands = [...[...new Set(edited)].map((path) => `sudoedit ${shellWord(path)}`), ...units];
@@ -152,7 +165,7 @@ function isEditable({ setting, reference, change }: Difference): boolean {
   return setting !== undefined || (reference === 'defaults' && change === 'changed');
 }
 
-/** Puts the cause first, and makes the other findings, and their effects, its effects. */
+/** Lists the new cause first. The findings that it explains, and their own effects, become its effects. */
 function withCause(
   all: Finding[],
   { finding, replaces }: ReturnType<typeof causeOf>,

@@ -68,12 +68,15 @@ function plain(name: string): string {
 
 function wrongWords({ found, expected }: Difference): string[] {
   const right = new Set(expected.flatMap(wordsIn));
-  // The keys of an added block are ordinary words, and a changed key is a misspelling.
+  // The keys of an added block are ignored, because they are ordinary words. A changed key is kept, because it is
+  // probably misspelled.
   const lines = expected.length === 0 ? found.map((line) => line.replace(/^[\s-]*\w+:/, '')) : found;
   return lines.flatMap(wordsIn).filter((word) => !right.has(word) && isDistinctive(word));
 }
 
-/** Also the parts of a URL, because a failed connection names only its address. */
+/**
+ * Splits a line into words. A URL is also listed without its scheme, because a connection error names only the address.
+ */
 function wordsIn(line: string): string[] {
   const words = line.split(/[\s=,"'[\]{}]+|:(?= |$)/).map((word) => word.replace(/^-+/, ''));
   return words.flatMap((word) => [word, word.replace(/^\w+:\/\//, '')]);

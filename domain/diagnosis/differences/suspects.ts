@@ -64,7 +64,7 @@ export function suspectsOf(cause: Finding, master: MasterObservation): readonly 
   return cause.program ? [cause.program] : listed;
 }
 
-/** These point to one file or process, so another difference is unlikely to be the reason. */
+/** These misconfigurations identify one file or process, so another difference is unlikely to be the reason. */
 const specificKinds = new Set(['path-missing', 'port-in-use', 'encryption-key-missing', 'swap-enabled']);
 
 export function isExplained({ code, misconfiguration, errors = [] }: Finding): boolean {
@@ -73,7 +73,7 @@ export function isExplained({ code, misconfiguration, errors = [] }: Finding): b
 }
 
 export function mastersToCompare(observation: Observation, causes: Finding[]): MasterObservation[] {
-  // Operators own the files, and kubeadm changes them during an upgrade.
+  // Files are not compared if operators manage them, or while kubeadm is changing them for an upgrade.
   const hasOwnFiles = platformOf(observation).members.manualRepairs.includes('manifest');
   if (!hasOwnFiles || observation.installation?.isUpgrading) return [];
   return observation.masters.filter(

@@ -72,9 +72,10 @@ export function alertFacts({ functions }: Observation, matches: (alert: Alert) =
   const alerts = (valueOf(functions?.alerts) ?? []).filter(matches);
   return evidenceFrom(
     functions?.alerts?.source ?? '',
-    alerts.map(
-      ({ name, severity, target }) => `${severity} alert ${name} is firing${target && ` for ${target}`}`,
-    ),
+    alerts.map(({ name, severity, target }) => {
+      const about = target && ` for ${target}`;
+      return `${severity} alert ${name} is firing${about}`;
+    }),
   );
 }
 

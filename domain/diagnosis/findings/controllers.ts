@@ -58,10 +58,13 @@ export function outageOf(component: Controller, observation: Observation): Occur
   const shared = faultOfAll(masters, component);
   const [first] = masters;
   if (!first || (stale ?? shared) === undefined) return undefined;
+  const where = masters.length === 1 ? first.name : 'every master';
+  const problem =
+    shared === undefined ? `${name} has no working leader: ${stale}` : `on ${where}, ${name} ${shared}`;
   return {
     severity: 'critical',
     program: component,
-    sentence: `${shared === undefined ? `${name} has no working leader: ${stale}` : `on ${masters.length === 1 ? first.name : 'every master'}, ${name} ${shared}`}, so ${controllers[component]}`,
+    sentence: `${problem}, so ${controllers[component]}`,
     evidence: [
       ...(lease?.known ? [factOf(lease, `Lease ${component}`, describeLease)] : []),
       ...masters.flatMap((master) =>
@@ -80,7 +83,7 @@ export function outageOf(component: Controller, observation: Observation): Occur
   };
 }
 
-/** Undefined for an observation without functional checks, which has only the signer's `alive`. */
+/** Undefined if the observation has no functional checks. Such an observation offers only `signer.alive`. */
 function leaseOf(
   component: Controller,
   { functions, signer }: Observation,

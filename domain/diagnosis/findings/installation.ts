@@ -7,7 +7,9 @@ import {
 } from '../../platform/missing-programs.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../definition.ts';
 
-/** Each replaces all other findings, which would come from looking in the wrong places. */
+/**
+ * Each of these suppresses all other findings, because cpr would be reading the paths and objects of another platform.
+ */
 export const mismatchFindings = {
   UnsupportedPlatform: {
     headline: 'cpr does not support this platform',
@@ -28,10 +30,7 @@ export const installationFindings = {
         severity: 'info',
         sentence:
           'this cluster uses external etcd, so cpr does not check its members and the etcd runbooks do not apply',
-        ...(installation.systemdEtcd && {
-          headline: 'etcd runs under systemd',
-          sentence: `this cluster runs etcd under systemd, so cpr can back it up, but the etcd runbooks do not apply${installation.systemdEtcd.membersAreMasters ? '' : '. Its members are not checked, because they are not exactly the masters'}`,
-        }),
+        ...(installation.systemdEtcd && describeSystemdEtcd(installation.systemdEtcd.membersAreMasters)),
         evidence: installation.externalEtcd,
       },
   },
@@ -66,5 +65,15 @@ function mismatchIn({ observation }: DiagnosisContext, isSupported: boolean): Oc
     sentence: `${describeMismatch(cluster, observation, mismatch)}, so its health is unknown`,
     fix: fixForMismatch(cluster, mismatch),
     evidence: mismatch.evidence,
+  };
+}
+
+function describeSystemdEtcd(membersAreMasters: boolean): { headline: string; sentence: string } {
+  const unchecked = membersAreMasters
+    ? ''
+    : '. Its members are not checked, because they are not exactly the masters';
+  return {
+    headline: 'etcd runs under systemd',
+    sentence: `this cluster runs etcd under systemd, so cpr can back it up, but the etcd runbooks do not apply${unchecked}`,
   };
 }

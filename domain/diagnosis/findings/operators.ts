@@ -64,7 +64,7 @@ export const operatorFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** The others depend on these, in this order. */
+/** The operators that all others depend on, with the most fundamental first. */
 const coreOperators = [
   'etcd',
   'kube-apiserver',
@@ -86,7 +86,7 @@ function failingOperators({ observation }: DiagnosisContext): ClusterOperator[] 
     .toSorted((left, right) => depthOf(left) - depthOf(right));
 }
 
-/** Without those that EtcdDiskSlow or an update explains. */
+/** The failing operators, except those that EtcdDiskSlow or an update explains. */
 function unhealthyOperators(context: DiagnosisContext): ClusterOperator[] {
   return failingOperators(context).filter(
     (one) => !isBeingUpdated(one, context) && !(one.name === 'etcd' && slowDiskPattern.test(one.message)),
@@ -98,10 +98,10 @@ function updatingOperators(context: DiagnosisContext): Occurrence[] {
   if (operators.length === 0) return [];
   const states = Map.groupBy(operators, ({ available }) => (available ? 'degraded' : 'unavailable'));
   const summary = [...states]
-    .map(
-      ([state, own]) =>
-        `${shortListOf(own.map(({ name }) => name))} ${own.length === 1 ? 'is' : 'are'} ${state}`,
-    )
+    .map(([state, own]) => {
+      const verb = own.length === 1 ? 'is' : 'are';
+      return `${shortListOf(own.map(({ name }) => name))} ${verb} ${state}`;
+    })
     .join('; ');
   return [
     {
@@ -130,19 +130,20 @@ function degradedFinding(operators: ClusterOperator[], source: string): Occurren
   const first = operators[0]!;
   const names = operators.slice(1).map(({ name }) => name);
   const more = names.length === 0 ? '' : `. Also degraded: ${shortListOf(names)}`;
+  const noun = names.length === 1 ? 'operator' : 'operators';
   return {
     severity: 'warning',
     headline:
       names.length === 0
         ? `the operator ${first.name} is degraded`
-        : `${first.name} and ${names.length} more ${names.length === 1 ? 'operator' : 'operators'} are degraded`,
+        : `${first.name} and ${names.length} more ${noun} are degraded`,
     sentence: `the operator ${first.name} reports: ${cutMiddle(first.message, 330).replace(/\.$/, '')}${more}`,
     evidence: operatorFacts(operators, source),
     commands: [`oc describe clusteroperator ${first.name}`],
   };
 }
 
-/** An update may be replacing or installing it. */
+/** Whether the operator may be failing only because an update is replacing or installing it. */
 function isBeingUpdated({ since }: ClusterOperator, context: DiagnosisContext): boolean {
   const { platform, at } = context.observation;
   return (

@@ -33,9 +33,11 @@ export const platformFindings = {
       // Ready=False is reported by the kubelet, so the kubelet is working.
       const isStalled = notReady.some(({ ready, cordoned }) => ready === 'Unknown' && !cordoned);
       const names = shortListOf(notReady.map(({ name }) => name));
+      const verb = notReady.length === 1 ? 'is' : 'are';
+      const state = isIntended ? 'not Ready (cordoned)' : 'not Ready';
       return {
         severity: isIntended ? 'info' : 'warning',
-        sentence: `${notReady.length} of ${all.length} worker nodes ${notReady.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ' (cordoned)' : ''}: ${names}`,
+        sentence: `${notReady.length} of ${all.length} worker nodes ${verb} ${state}: ${names}`,
         evidence: notReady.slice(0, 20).map(({ name, ready, cordoned }) => ({
           fact: `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`,
           source: workers.source,
@@ -55,17 +57,24 @@ export const platformFindings = {
       if (!platform.hosts || hosts.length === 0) return undefined;
       // Inspection needs metal3, whose only pod can be stuck terminating on a failed node.
       const stuck = existing(platform.metal3)?.pods.find(({ terminating }) => terminating);
-      const description = hosts.map(
-        ({ name, state, error }) => `${name} is ${state}${error === '' ? '' : ` (${error})`}`,
+      const description = hosts.map(({ name, state, error }) =>
+        error === '' ? `${name} is ${state}` : `${name} is ${state} (${error})`,
       );
+      const subject = hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are';
+      const reason = stuck
+        ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere`
+        : '';
       return {
         severity: 'warning',
         ...(stuck ? { node: stuck.node } : {}),
-        sentence: `${hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are'} stuck: ${shortListOf(description)}${stuck ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere` : ''}`,
-        evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => ({
-          fact: `${name}: ${state} since ${since ?? 'an unknown time'}${error === '' ? '' : `, ${error}`}`,
-          source: platform.hosts?.source ?? '',
-        })),
+        sentence: `${subject} stuck: ${shortListOf(description)}${reason}`,
+        evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => {
+          const detail = error === '' ? '' : `, ${error}`;
+          return {
+            fact: `${name}: ${state} since ${since ?? 'an unknown time'}${detail}`,
+            source: platform.hosts?.source ?? '',
+          };
+        }),
       };
     },
   },

@@ -10,7 +10,8 @@ import { operatorNames } from './impact.ts';
 /** What each check needs in order to pass. The absence of a finding is not enough. */
 
 /**
- * `isInsufficient`: it was read, but does not show that the part works. `isEssential`: other checks cannot make up for it.
+ * `isInsufficient`: the value was read, but does not show that the part works. `isEssential`: the cluster cannot be
+ * reported as healthy while this reading is unknown.
  */
 type Readings = ((Reading<unknown> & { isInsufficient?: true; isEssential?: true }) | undefined)[];
 export type Needs = (observation: Observation) => Readings;
@@ -94,7 +95,10 @@ export const staticPods = onMasters((master, observation) => {
   ];
 });
 
-/** For a minute, a failing probe looks like a pod that is starting. After that, it is a finding. */
+/**
+ * For its first minute, a pod with a failing probe cannot be told from one that is starting, so the check is unknown.
+ * After that, the pod is reported as a finding.
+ */
 function unreadyPods({ name: node, mirrorPods }: MasterObservation): Readings {
   const pod = valueOf(mirrorPods)?.find(({ name, ready }) => !ready && componentOfPod(name, node));
   return pod ? [{ ...unknown(`${pod.name} is not ready yet`, mirrorPods.source), isEssential: true }] : [];
@@ -129,7 +133,7 @@ export const etcd = onMasters((master, { origin }) => {
   return [isHealthy(master.etcd), ...(origin ? [] : [isHealthy(master.member?.read), master.member?.alarms])];
 });
 
-/** The list still has a member whose machine is gone, so each master's member must also identify itself. */
+/** A member stays in the list after its machine is gone, so each master's member must also identify itself. */
 export const etcdMembers = onMasters(({ name, member }, { masters }) => {
   const list = masters.find((one) => one.member?.members.known)?.member?.members;
   const isVoter = (memberId: string) => valueOf(list)?.some(({ id, learner }) => id === memberId && !learner);
@@ -139,7 +143,7 @@ export const etcdMembers = onMasters(({ name, member }, { masters }) => {
   ];
 });
 
-/** A test write shows the present. If none could be made, a Lease that was renewed recently is the next best evidence. */
+/** A test write is the most current evidence. If none could be made, a recently renewed Lease is used instead. */
 export const apiWrites: Needs = ({ masters, signer }) => {
   const outcomes = masters.map(({ host }) => valueOf(host)?.write?.outcome);
   if (outcomes.includes('works')) return [known(true, 'a test write')];

@@ -29,7 +29,9 @@ interface CheckDefinition {
   /** Whether the cluster has this part. Defaults to always. */
   appliesTo?: (observation: Observation) => boolean;
   failsWith: readonly FindingCode[];
-  /** Also fails the check, if there is a fault that another check reports. */
+  /**
+   * Fails the check if it is true for any master and the cluster has a fault, even one that belongs to another check.
+   */
   failsIf?: (master: MasterObservation) => boolean;
   /** The check can pass only if all of these are known. */
   needs: evidence.Needs;
@@ -147,7 +149,7 @@ const definitions = {
 
 export type CheckName = keyof typeof definitions;
 
-/** These are only notes during an update, but the part is still not working. */
+/** During an update, these findings are informational. Their check is unknown, because the part is not working. */
 const toleratedInUpdate: FindingCode[] = [
   'NodeNotReady',
   'ApiServerUnhealthy',
@@ -200,7 +202,8 @@ function runCheck(
   if (!first) return { check: { name, status: 'pass' } };
   const isForbidden = missing.every(({ cause }) => cause === 'ApiForbidden');
   const isNotGathered = observation.origin && !('isInsufficient' in first);
-  const reason = isNotGathered ? 'not in the archive' : isForbidden ? 'no permission' : first.why;
+  const why = isForbidden ? 'no permission' : first.why;
+  const reason = isNotGathered ? 'not in the archive' : why;
   return {
     check: { name, status: 'unknown', reason },
     isExcused: isForbidden,
@@ -208,7 +211,7 @@ function runCheck(
   };
 }
 
-/** No other evidence makes up for these. */
+/** The cluster cannot be reported as healthy while one of these checks is unknown. */
 const essential = new Set<CheckName>(['etcd', 'API writes']);
 
 /** A master that reboots for an update cannot be inspected, which leaves most checks unknown. */

@@ -19,22 +19,26 @@ export function unhealthy(
     const where = `${what} on ${master.name}`;
     const component = part === 'etcd' ? part : 'kube-apiserver';
     const isCrashing = isCrashLooping(failedContainerOf(master, component));
+    const subject = part === 'etcd' ? 'etcd' : what;
     return {
       severity: reading.known ? severityOf(master, context) : 'warning',
-      ...(isCrashing && {
-        headline: `${part === 'etcd' ? 'etcd' : what} on ${master.name} is crash-looping`,
-      }),
+      ...(isCrashing && { headline: `${subject} on ${master.name} is crash-looping` }),
       sentence: reading.known
-        ? `${where} ${failureOf(master, component) ?? `is unhealthy: ${reading.value.detail}${failingChecks(master, part)}`}`
+        ? `${where} ${failureOf(master, component) ?? describeFailedProbe(master, part, reading.value.detail)}`
         : `${where} could not be checked: ${reading.why}`,
       evidence: [healthFact(where, reading)],
     };
   });
 }
 
-function failingChecks({ host }: MasterObservation, part: 'etcd' | 'apiServer'): string {
+function describeFailedProbe(
+  { host }: MasterObservation,
+  part: 'etcd' | 'apiServer',
+  detail: string,
+): string {
   const names = part === 'etcd' ? [] : (valueOf(host)?.failingReadyChecks ?? []);
-  return names.length === 0 ? '' : `. Failing /readyz checks: ${shortListOf(names)}`;
+  const checks = names.length === 0 ? '' : `. Failing /readyz checks: ${shortListOf(names)}`;
+  return `is unhealthy: ${detail}${checks}`;
 }
 
 /** The health of each API server, as probed on its own master. */

@@ -29,9 +29,11 @@ function consequences(master: MasterObservation, { at, platform }: Observation):
     conditionsMentioning(name, platform.operators).map(({ kind }) => operatorNames[kind]),
   );
   const since = span(status?.readySince, at);
+  const duration = since === '' ? '' : ` (${since})`;
+  const verb = gaps === 1 ? 'is' : 'are';
   return [
-    status && status.ready !== 'True' ? `Node ${name} is NotReady${since === '' ? '' : ` (${since})`}` : '',
-    gaps > 0 ? `${gaps} of its static pods ${gaps === 1 ? 'is' : 'are'} missing from the API` : '',
+    status && status.ready !== 'True' ? `Node ${name} is NotReady${duration}` : '',
+    gaps > 0 ? `${gaps} of its static pods ${verb} missing from the API` : '',
     waiting > 0 ? `${waiting} of its installer pods cannot start` : '',
     degraded.size > 0 ? `degraded: ${[...degraded].join(', ')}` : '',
   ].filter((text) => text !== '');

@@ -4,10 +4,13 @@ import { isCause } from '../causes/causes.ts';
 import { diagnose } from '../diagnose.ts';
 import type { Finding } from '../finding.ts';
 
-/** Every step and check of a plan asks about the same observation. */
+/** Caches the findings, because every step and check of a plan diagnoses the same observation. */
 const diagnosed = new WeakMap<Observation, Finding[]>();
 
-/** The causes that a repair is planned from and verified against. Leftovers do not matter to it, so no run is open. */
+/**
+ * The causes that a repair is planned from and verified against. The diagnosis assumes that no run is open, because
+ * open runs affect only the findings about leftovers, which a repair does not use.
+ */
 export function causesIn(observation: Observation): Finding[] {
   const findings =
     diagnosed.get(observation) ??

@@ -16,7 +16,10 @@ const alwaysCorrected: Misconfiguration['kind'][] = [
   'unit-gate-unknown',
 ];
 
-/** A log needs a writable directory. What a new key encrypts or signs would be unusable after a rollback. */
+/**
+ * cpr never adds a volume for these flags. A log needs a writable directory, and anything that a newly mounted key
+ * encrypts or signs would be unusable after a rollback.
+ */
 const neverMounted = /log-(path|file)|encryption|service-account|signing/;
 
 export const kubeadmFlagsFile = '/var/lib/kubelet/kubeadm-flags.env';
@@ -25,7 +28,7 @@ export function isStoppedUnit({ misconfiguration }: Pick<ProgramFault, 'misconfi
   return misconfiguration?.kind === 'unit-stopped' || misconfiguration?.kind === 'unit-disabled';
 }
 
-/** Whether the failure itself shows the change that ends it. */
+/** Whether the correction follows from the failure alone, so that no earlier version of a file is needed. */
 export function hasKnownCorrection(
   master: MasterObservation,
   found: Misconfiguration,

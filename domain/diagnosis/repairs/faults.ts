@@ -22,7 +22,7 @@ export function faultsIn(finding: Finding, master: MasterObservation): ProgramFa
   if ((node ?? master.name) !== master.name) return [];
   if (differences) {
     const readers = differences.blamed.flatMap(({ readBy }) => readBy);
-    // Every repair restarts the kubelet.
+    // If no program reads the files, the fault is assigned to the kubelet, which every repair restarts.
     const programs = new Set<Program>(readers.length > 0 ? readers : ['kubelet']);
     const reverts = 'runbook' in remedy && { reverts: differences.blamed.map(({ id }) => id) };
     const guess = !differences.isCertain && ({ isGuess: true } as const);

@@ -28,7 +28,7 @@ export function withConfigurationRemedy(finding: Finding, observation: Observati
   return { ...finding, fix: `No rollback is offered, because ${blocker}. ${finding.fix ?? ''}`.trim() };
 }
 
-/** A rollback comes first, because it also restores the settings that were lost with the same edit. */
+/** A rollback is preferred to a correction, because it also restores other settings that the same edit removed. */
 export function runbookFor(
   master: MasterObservation,
   fault: ProgramFault,
@@ -44,7 +44,9 @@ export function runbookFor(
   return found && hasKnownCorrection(master, found, observation) ? 'ConfigurationRepair' : undefined;
 }
 
-/** Otherwise, operators own the files and would overwrite a correction. */
+/**
+ * Whether the masters' files may be edited on the node. If not, operators manage them and would overwrite a correction.
+ */
 export function hasOwnFiles(observation: Observation): boolean {
   return platformOf(observation).members.manualRepairs.includes('manifest');
 }

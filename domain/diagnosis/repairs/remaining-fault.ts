@@ -9,19 +9,26 @@ import { causesIn } from './causes.ts';
 import { isStoppedUnit } from './corrections.ts';
 import { faultsIn } from './faults.ts';
 
-/** A program that rejects its configuration exits sooner. */
+/** A program that has run for this long has accepted its configuration, because it would otherwise have exited. */
 const STARTED_SECONDS = 10;
-/** Until then, a component that is down without a known reason may only be starting. */
+/**
+ * For this long after a repaired program starts, another component that is down without a known reason may still be
+ * starting.
+ */
 const SETTLED_SECONDS = 60;
 
-/** What keeps a master unhealthy although its repair has worked. Undefined if it has not, or that is not known yet. */
+/**
+ * Finds another fault that keeps a master unhealthy after a successful repair. Returns undefined if the repair failed,
+ * or if its result is not known yet.
+ */
 export function findRemainingFault(
   master: MasterObservation,
   observation: Observation,
   repaired: ProgramFault[],
 ): Finding | undefined {
   const causes = causesIn(observation);
-  // After a guess, the program that reads the file may have worked all along, so every program must work now.
+  // If no error confirmed the reverted difference, the program that reads the file may never have been broken. The
+  // repair then counts as successful only if every program works.
   const isGuess = repaired.some((fault) => fault.isGuess);
   const programs: Program[] = isGuess
     ? ['runtime', 'kubelet', ...components]
@@ -40,7 +47,10 @@ function hasKnownReason({ misconfiguration, differences }: Finding): boolean {
   return misconfiguration !== undefined || differences?.isCertain === true;
 }
 
-/** A program reports only its first error, and none while it is stopped. */
+/**
+ * Whether this cause is a second fault that the repaired one concealed. A program reports only its first error, and
+ * none while it is stopped.
+ */
 function wasHidden(cause: Finding, repaired: ProgramFault[]): boolean {
   const reverted = repaired.flatMap(({ reverts = [] }) => reverts);
   if (cause.differences)

@@ -4,8 +4,8 @@ import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../configuration/units.ts';
 
 /**
- * The kubelet flags that an upgrade leaves behind, by a minor version that no longer has them. Any other unknown
- * flag may be misspelled, and must be corrected instead of removed.
+ * Obsolete kubelet flags that can remain after an upgrade, keyed by a minor version that no longer has them. Any other
+ * unknown flag may be misspelled, and must be corrected instead of removed.
  */
 const removedBy: Record<number, string[]> = {
   22: [
@@ -60,7 +60,9 @@ export function removalOf(flag: string): number | undefined {
   return minor === undefined ? undefined : Number(minor);
 }
 
-/** Where the flag that the kubelet has rejected is set, and every other flag that this kubelet no longer has. */
+/**
+ * Lists the rejected flag, and every other flag that this kubelet version no longer has, with the files that set them.
+ */
 export function removedFlagsOn(
   master: MasterObservation,
   rejected: string,

@@ -5,7 +5,7 @@ import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { mainContainerOf } from '../programs.ts';
 
-/** These are repaired by one specific change, whatever else was edited. */
+/** These misconfigurations need one specific correction, so restoring edited files is not proposed for them. */
 const notRolledBack: readonly Misconfiguration['kind'][] = [
   'unit-stopped',
   'unit-disabled',
@@ -15,7 +15,7 @@ const notRolledBack: readonly Misconfiguration['kind'][] = [
   'endpoint-unresolved',
 ];
 
-/** These also happen without an edit, so the edit must concern the setting. */
+/** These misconfigurations also occur without an edit, so a file is a suspect only if its diff matches the pattern. */
 const blamedSettings: Partial<Record<Misconfiguration['kind'], RegExp>> = {
   'swap-enabled': /fail-?swap-?on/i,
   'cgroup-driver-mismatch': /cgroup/i,

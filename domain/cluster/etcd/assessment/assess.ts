@@ -53,8 +53,9 @@ export function sightingOf(observation: EtcdObservation): Sighting | undefined {
 }
 
 /**
- * An address change remains the same fault after the operator removes the old member, which takes up to two minutes.
- * Otherwise the cluster would lack its third voter for another two minutes.
+ * Identifies a fault across observations. The key of an address change omits the member ID, so that it stays the same
+ * when the operator removes the old member, which takes up to two minutes. A new key would restart the two-minute
+ * confirmation of the fault while the cluster lacks its third voter.
  */
 function faultKey({ node, cause, member, address }: Fault): string {
   if (address) return [node, cause, address.from, address.to].join(' ');

@@ -6,7 +6,7 @@ import { isStopped } from './signals.ts';
 export interface Deferral {
   /** One per master that is not deferred, in inventory order. */
   memberStates: MemberState[];
-  /** The masters without a member that later runs add. */
+  /** The masters that have no member and are left for later runs to add. */
   deferred: string[];
 }
 
@@ -21,16 +21,16 @@ export function deferAllButOne(all: MemberState[], { voters, survivors }: Cluste
     return isOnlyVoter && one.member?.id === survivors[0]?.memberId ? { ...one, state: 'healthy' } : one;
   });
   const missing = states.filter(({ state }) => state !== 'healthy');
-  const first = missing.find(({ member }) => member?.learner) ?? missing.find(isFenced);
+  const first = missing.find(({ member }) => member?.learner) ?? missing.find(isStoppedWithoutData);
   const later = missing.filter((one) => one !== first);
-  if (later.length === 0 || !later.every(isFenced)) return { memberStates: all, deferred: [] };
+  if (later.length === 0 || !later.every(isStoppedWithoutData)) return { memberStates: all, deferred: [] };
   return {
     memberStates: states.filter((one) => !later.includes(one)),
     deferred: later.map(({ master }) => master.name),
   };
 }
 
-function isFenced({ state, master }: MemberState): boolean {
+function isStoppedWithoutData({ state, master }: MemberState): boolean {
   const data = valueOf(master.host)?.data.state;
   return state === 'absent' && isStopped(master) && (data === 'missing' || data === 'empty');
 }

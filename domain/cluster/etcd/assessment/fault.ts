@@ -90,7 +90,7 @@ function causeOf(state: MemberState, observation: EtcdObservation): Explanation 
   const disk = hostSignals(state);
   if (disk.length > 0) return { cause: 'host', signals: disk };
   if (state.state !== 'absent' && state.state !== 'joining') return ownCause(state, observation);
-  // The member was already removed, and old data alone is not a fault.
+  // The member was already removed, so the data that remains on the node is not the cause of the fault.
   const signals = [
     ...dataCorruptSignals(state),
     ...podSignals(state.master),

@@ -90,7 +90,8 @@ export function certificateSignals({ master }: MemberState, { at }: EtcdObservat
 export function manifestSignals({ master }: MemberState, observation: EtcdObservation): Signal[] {
   const manifest = valueOf(master.host)?.manifest.state;
   if (manifest === undefined || manifest === 'present' || manifest === 'quarantined') return [];
-  const fact = `${platformOf(observation).layout.etcdManifest} on ${master.name} ${manifest === 'differs' ? 'differs from its revision' : `is ${manifest}`}`;
+  const problem = manifest === 'differs' ? 'differs from its revision' : `is ${manifest}`;
+  const fact = `${platformOf(observation).layout.etcdManifest} on ${master.name} ${problem}`;
   return [{ origin: 'files', fact, source: master.host.source }, ...podSignals(master)];
 }
 
@@ -140,10 +141,10 @@ const logMessages: Record<keyof EtcdHost['log'], string> = {
   diskFull: "'no space left on device'",
 };
 
-/** A rollout restarts a container once, and a node reboot restarts it again. */
+/** Two restarts can be harmless: a rollout causes one, and a node reboot causes another. */
 const crashLoopRestarts = 3;
 
-/** A pod that just restarted may still become ready. */
+/** Whether a container keeps failing. A single restart does not count, because the pod may still become ready. */
 export function isCrashLooping({ pod }: EtcdMaster): boolean {
   return containersOf(pod).some(isFailing);
 }

@@ -99,5 +99,7 @@ export function quorumGuardOf(operator: EtcdOperator): {
 }
 
 function describeCondition({ type, status, reason, message }: OperatorCondition): string {
-  return `${type}=${status}${reason === '' ? '' : ` (${reason})`}${message === '' ? '' : `: ${message}`}`;
+  const reasonText = reason === '' ? '' : ` (${reason})`;
+  const messageText = message === '' ? '' : `: ${message}`;
+  return `${type}=${status}${reasonText}${messageText}`;
 }

@@ -36,7 +36,7 @@ export interface OperatorCondition {
 }
 
 export interface ClusterVersion {
-  /** Of the newest entry in `status.history`: `4.16.21`. */
+  /** The version of the newest entry in `status.history`, such as `4.16.21`. */
   version: string;
   /** `Partial` during an upgrade. */
   state: 'Completed' | 'Partial';

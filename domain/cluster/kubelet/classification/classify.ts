@@ -44,7 +44,7 @@ function assessUninspected(master: MasterObservation, observation: Observation):
   return unknownBecause(`${master.name} ${how}`);
 }
 
-/** Whether SSH connected. A failed script did run; a reading without a cause means a network failure. */
+/** Whether SSH connected. A script that failed implies a connection. A reading without a cause is a network failure. */
 export function isReached({ kubelet }: MasterObservation): boolean {
   return kubelet.known || (kubelet.cause !== undefined && kubelet.cause !== 'NodeUnreachable');
 }
@@ -70,7 +70,10 @@ function assess(observed: ObservedKubelet): Assessment {
   return latentFault(observed) ?? leftoverAdmin(observed) ?? hungFault(observed) ?? servingFault(observed);
 }
 
-/** Starting such a kubelet would not help, and the repair of its certificate ends with a start. */
+/**
+ * Classifies a stopped kubelet that has no usable certificate as an authentication fault. Starting the kubelet would
+ * not help, and the repair of the certificate starts it anyway.
+ */
 function stoppedWithoutCertificate(observed: ObservedKubelet): Assessment | undefined {
   const { master, kubelet } = observed;
   const { unitFile = '' } = valueOf(master.host)?.configuration?.kubelet ?? {};
@@ -79,7 +82,7 @@ function stoppedWithoutCertificate(observed: ObservedKubelet): Assessment | unde
     kubelet.kubeconfig.state === 'present' &&
     !['masked', 'disabled', 'not-found'].includes(unitFile);
   if (!isInService || !clientFileFault(observed) || hostFault(observed)) return undefined;
-  // Its CSRs died with the process that had their key.
+  // Existing CSRs are ignored, because their private key was lost when the kubelet process stopped.
   const found = authenticationFault(observed, 'stopped');
   return found.standing === 'lost' ? found : undefined;
 }
@@ -158,7 +161,7 @@ function hostFault({ master, kubelet, observation }: ObservedKubelet): Assessmen
   return assessment('ailing', 'hostFault', `/var/lib/kubelet on ${master.name} is not writable`);
 }
 
-/** Also a fault of the host, but only as a last explanation: the log covers 15 minutes, so the fault may have cleared. */
+/** A network fault is a host fault too, but it is checked last: the log covers 15 minutes, so it may have cleared. */
 function networkFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
   const why = apiUnreachableReason(kubelet, kubelet.identity.accepted === 'yes');
   if (why === undefined) return undefined;
@@ -181,17 +184,17 @@ function authenticationFault(observed: ObservedKubelet, stopped?: 'stopped'): As
   const { master, kubelet } = observed;
   const wrong = clientFileFault(observed);
   if (!wrong) return hungFault(observed) ?? networkFault(observed) ?? unexplained(master.name);
-  const sentence = `the client certificate of the ${stopped ? 'stopped ' : ''}kubelet on ${master.name} is ${wrong}`;
+  const owner = stopped ? 'the stopped kubelet' : 'the kubelet';
+  const sentence = `the client certificate of ${owner} on ${master.name} is ${wrong}`;
   if (needsReplacement(wrong)) return assessment('lost', 'certificateCorrupt', sentence);
   // No new certificate is needed if a valid one is still on disk.
   const [reusable] = reusableFiles(kubelet, master.name);
-  return reusable
-    ? assessment(
-        'lost',
-        'linkMissing',
-        `${sentence}, but a valid one is in the same directory (${reusable.path})`,
-      )
-    : ((stopped ? undefined : csrFault(observed)) ?? bootstrapFault(observed, sentence));
+  if (reusable) {
+    const withHint = `${sentence}, but a valid one is in the same directory (${reusable.path})`;
+    return assessment('lost', 'linkMissing', withHint);
+  }
+  const fromCsr = stopped ? undefined : csrFault(observed);
+  return fromCsr ?? bootstrapFault(observed, sentence);
 }
 
 /** A certificate from an unknown CA can also cause this. Only the API server log shows that. */
@@ -219,7 +222,8 @@ function bootstrapFault(observed: ObservedKubelet, because: string): Assessment 
   const lost = (kind: KubeletClass, what: string) =>
     assessment('lost', kind, `${because}, and its bootstrap credential ${what}`);
   const { title, credentials } = platformOf(observed.observation);
-  // A bootstrap kubeconfig there is left over from a join, and its token is likely to have expired.
+  // On a platform that keeps no bootstrap kubeconfig, one that exists is left over from the join, and its token has
+  // probably expired.
   if (!credentials.keepsBootstrapKubeconfig && accepted !== 'yes')
     return assessment(
       'lost',

@@ -66,9 +66,10 @@ export const admissionFindings = {
       const all = [first, ...more];
       // An update restarts their servers.
       const isExpected = isUpdating(context) && all.every(({ since }) => isWithinMinutes(since, at, 10));
+      const subject = more.length === 0 ? `${first.name} is` : `${first.name} and ${more.length} more are`;
       return {
         severity: isExpected ? 'info' : 'warning',
-        sentence: `the APIService ${first.name}${more.length === 0 ? ' is' : ` and ${more.length} more are`} not available, which also blocks namespace deletion and garbage collection`,
+        sentence: `the APIService ${subject} not available, which also blocks namespace deletion and garbage collection`,
         evidence: [],
         errors: evidenceFrom(
           functions?.unavailableApis.source ?? '',
@@ -87,7 +88,7 @@ function crdIn({ fact }: Evidence): string {
   return name ?? (kind === undefined ? 'a CRD' : `${kind}.${group}`);
 }
 
-/** These follow from admission only if it rejects Lease renewals. */
+/** Admission can cause these findings only if it rejects or delays Lease renewals. */
 const leaseFindings = [
   'WritesRefused',
   'NodesLostTogether',
@@ -127,7 +128,7 @@ function rejecterIn(errors: Evidence[]): string {
   return policy === undefined ? 'admission' : `the policy ${policy}`;
 }
 
-/** Only probes through API servers that are ready. */
+/** Returns only the probes that went through a ready API server. */
 function probesOf({ masters }: Observation): (AdmissionProbe & Evidence)[] {
   return masters.flatMap(({ name, host, apiServer }) =>
     (valueOf(apiServer)?.healthy ? (valueOf(host)?.admission ?? []) : []).map((probe) =>
@@ -158,10 +159,11 @@ function failedProbe(observation: Observation): Occurrence | undefined {
   ];
   const by = rejecterIn(errors);
   const what = first.outcome === 'failed' ? `${by} fails closed` : `${by} does not respond in time`;
+  const effect = failed.length === all.length ? 'no pod can be created' : 'some pods cannot be created';
   return {
     severity: 'critical',
     headline: 'pods cannot be created: admission is failing',
-    sentence: `${failed.length === all.length ? 'no pod can be created' : 'some pods cannot be created'}, because ${what}`,
+    sentence: `${effect}, because ${what}`,
     fix: "Repair the webhook's service, or save its configuration and delete it.",
     evidence: factsOf(failed.slice(1)),
     errors,
@@ -174,7 +176,7 @@ function loggedFailures({ masters }: Observation): Evidence[] {
   );
 }
 
-/** A webhook also fails for a moment whenever its pods restart. */
+/** Counts only repeated errors in logs and events, because a webhook also fails briefly whenever its pods restart. */
 function reportedFailure(observation: Observation): Occurrence | undefined {
   const { masters, at, origin } = observation;
   const logged = masters.flatMap((master) =>
@@ -198,7 +200,10 @@ function reportedFailure(observation: Observation): Occurrence | undefined {
   };
 }
 
-/** A policy may rightly deny the probe's pod, but in the control plane's namespace it would also deny mirror pods. */
+/**
+ * A policy may deny the probe's pod on purpose. The denial is a warning only in the control plane's namespace, where
+ * the policy would also deny mirror pods.
+ */
 function deniedProbe(observation: Observation): Occurrence | undefined {
   const denied = probesOf(observation).filter(({ outcome }) => outcome === 'denied');
   const first = denied.find(({ namespace }) => namespace === 'kube-system') ?? denied[0];

@@ -26,7 +26,7 @@ export const apiFindings = {
     ),
   },
 
-  /** `/readyz` is exempt from authentication and from API Priority and Fairness. */
+  /** `/readyz` can pass while requests fail, because it is exempt from authentication and API Priority and Fairness. */
   ApiRequestsFailing: {
     headline: 'the API server on NODE is ready, but fails requests',
     breaks: 'API writes',
@@ -141,7 +141,10 @@ export const permissionFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** The pod's status also changes when an API server that has run for days loses etcd. */
+/**
+ * A recent change in the pod's status does not always mean a restart. The status also changes when an API server that
+ * has run for days loses etcd.
+ */
 function isRestarting(master: MasterObservation, { observation }: DiagnosisContext): boolean {
   const hasLostEtcd =
     secondsSince(mainContainerOf(master, 'kube-apiserver')?.startedAt, master) > 60 &&
@@ -168,7 +171,10 @@ const failedLocalReads = onEachMaster(({ master, kubelet }, { observation }) => 
   };
 });
 
-/** The load balancer spreads cpr's requests over the API servers, so their responses show when they disagree. */
+/**
+ * The load balancer spreads cpr's requests over the API servers. If only some requests fail with 401 Unauthorized, the
+ * API servers disagree about cpr's credential.
+ */
 function rejectedReads({ observation }: DiagnosisContext): Occurrence[] {
   const { api, masters, signer, workers, waitingRequests, platform, functions } = observation;
   const ofMasters = masters.flatMap(({ node, mirrorPods, podLogs }) => [node, mirrorPods, podLogs]);

@@ -60,7 +60,10 @@ export const authenticationFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** Without a bootstrap credential, that is true of every kubelet that cannot authenticate, whatever broke its file. */
+/**
+ * Whether the kubelet can neither authenticate nor request a new certificate. On a platform that keeps no bootstrap
+ * credential, this applies to every kubelet that cannot authenticate, whatever is wrong with its certificate.
+ */
 function isCredentialLost(observed: ObservedMaster, { observation }: DiagnosisContext): boolean {
   const { master, kubelet } = observed;
   if (kubelet.standing !== 'lost') return false;

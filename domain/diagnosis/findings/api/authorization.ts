@@ -23,7 +23,7 @@ const permissions: Record<Subject, { denied: string; fix: string; command: strin
   },
 };
 
-/** These follow only if cpr itself has no permissions. */
+/** Missing permissions cause these findings only if cpr's own credential is affected. */
 const failedReads = ['NodeNotReady', 'WorkersNotReady', 'PodLogsUnavailable', 'RightsMissing'];
 
 /** Findings about the roles and bindings that the API server and the installer create. */

@@ -104,13 +104,14 @@ export const reachabilityFindings = {
           }),
         };
       const headline = `${master.name} is not Ready and cannot be inspected`;
+      const details = isReached(master)
+        ? { headline }
+        : {
+            fix: `Check its power, network and console. ${adviceOnLoss(master.name, observation, 'If it is gone for good')}`,
+          };
       return {
         severity: 'critical',
-        ...(isReached(master)
-          ? { headline }
-          : {
-              fix: `Check its power, network and console. ${adviceOnLoss(master.name, observation, 'If it is gone for good')}`,
-            }),
+        ...details,
         sentence:
           errors.length === 0 ? sentence : `${sentence}, and the other masters cannot reach it either`,
         evidence,

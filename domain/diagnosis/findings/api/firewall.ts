@@ -16,7 +16,7 @@ function closedPorts(master: MasterObservation, hasPeers: boolean): BlockedPort[
   });
 }
 
-/** The member then fails its health check, although it may work. */
+/** If the firewall closes etcd's client port, the member fails its health check although it may be working. */
 export function isEtcdBehindFirewall(master: MasterObservation): boolean {
   return closedPorts(master, false).some(({ port }) => roleOf(port, master) === 'etcd client');
 }
@@ -26,11 +26,12 @@ export const closedByFirewall = onEachMaster(({ master }, { masters }) => {
   if (closed.length === 0) return undefined;
   const which = listOf(closed.map(({ port }) => `${port} (${roleOf(port, master)})`));
   const isInside = closed.some(({ port, isLocal }) => isLocal || roleOf(port, master) === 'etcd peer');
+  const direction = isInside ? 'to the control plane itself' : 'to all other machines and to pods';
   const rules = new Set(closed.map(({ rule }) => `iptables ${rule}`));
   return {
     severity: 'critical',
     headline: `the firewall on ${master.name} blocks the control plane`,
-    sentence: `the firewall on ${master.name} closes port ${which} ${isInside ? 'to the control plane itself' : 'to all other machines and to pods'}`,
+    sentence: `the firewall on ${master.name} closes port ${which} ${direction}`,
     evidence: [],
     errors: evidenceFrom(`ssh ${master.name}: iptables -S`, [...rules]),
     fix: 'Open it to the networks that need it, in the tool that manages the rules, such as ufw. These commands open it to all networks until the next reboot.',

@@ -4,7 +4,10 @@ import { loggedRecently } from '../../causes/own-errors.ts';
 import type { FindingDefinition } from '../../definition.ts';
 
 export const serviceAccountKeyFindings = {
-  /** Requests do not show this if a virtual IP sends all of them to one master, or if cpr uses a client certificate. */
+  /**
+   * The keys are compared directly, because cpr's own requests may all succeed: a virtual IP can send them to one
+   * master, and a client certificate does not depend on these keys.
+   */
   ServiceAccountKeysDiffer: {
     headline: 'the masters have different service account keys',
     find: ({ observation }) => {

@@ -33,7 +33,7 @@ export const certificateFindings = {
       const days = Math.min(...expired.map((one) => one.days));
       return {
         severity: 'critical',
-        sentence: `the kubelet certificates on ${names} expired at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was running to renew them`,
+        sentence: `the kubelet certificates on ${names} expired at least ${describeDays(days)} ago, while nothing was running to renew them`,
         evidence: expired.map(clientFact),
         remedy: {
           // Kubelets whose bootstrap credential has also expired cannot create a CSR.
@@ -90,9 +90,7 @@ export const certificateFindings = {
       const expiring = kubelet ? overdue(kubelet) : [];
       if (!kubelet || expiring.length === 0) return undefined;
       const hours = Math.min(...expiring.map(({ notAfter }) => hoursUntil(notAfter, kubelet)));
-      const days = Math.floor(hours / 24);
-      const expiry =
-        hours < 0 ? 'has expired' : `expires in ${days >= 2 ? `${days} days` : `${Math.floor(hours)} hours`}`;
+      const expiry = describeExpiry(hours);
       const which = listOf(expiring.map(({ kind }) => kind));
       return {
         severity: hours < 24 ? 'warning' : 'info',
@@ -123,7 +121,7 @@ function shutdownInArchive({
   const days = Math.min(...silent.map((one) => one.days));
   return {
     severity: 'critical',
-    sentence: `the kubelets on ${listOf(silent.map(({ name }) => name))} last reported ${days === 1 ? 'a day' : `${days} days`} ago, and their CSRs for new client certificates are waiting for approval`,
+    sentence: `the kubelets on ${listOf(silent.map(({ name }) => name))} last reported ${describeDays(days)} ago, and their CSRs for new client certificates are waiting for approval`,
     evidence: silent.map(({ name, node }) =>
       factOf(node, `Node ${name}`, ({ heartbeatAt }) => `last heartbeat ${heartbeatAt}`),
     ),
@@ -188,7 +186,10 @@ function newestPendingCsrs(context: DiagnosisContext): PendingKubeletCsr[] {
   return [...newest.values()];
 }
 
-/** A stopped or unauthenticated kubelet is a separate finding. One that has restarted no longer has the CSR's key. */
+/**
+ * Whether a running kubelet is still waiting for this client CSR. A kubelet that has restarted since no longer has the
+ * CSR's key. A stopped or unauthenticated kubelet is reported by another finding.
+ */
 function isAwaited(request: PendingKubeletCsr, { observation, masters }: DiagnosisContext): boolean {
   const { master, kubelet } = masters.find((one) => one.master.name === nodeOf(request)) ?? {};
   if (kubelet?.standing === 'lost' || kubelet?.standing === 'stopped') return false;
@@ -197,7 +198,11 @@ function isAwaited(request: PendingKubeletCsr, { observation, masters }: Diagnos
   return !(Date.parse(request.createdAt) < kubeletStartOnApiClock(seen, observedOnApiClock(observation)));
 }
 
-/** A bootstrap credential cannot renew a Node's Lease. Without a controller manager, Ready may be outdated. */
+/**
+ * Whether the node has obtained a certificate since it created the CSR. A renewed Lease shows that, because a bootstrap
+ * credential cannot renew one. A worker node's Ready condition counts only while the controller manager runs, because
+ * it may otherwise be outdated.
+ */
 function hasJoinedSince(
   { node, createdAt }: PendingKubeletCsr,
   { masters, workers, signer }: Observation,
@@ -208,7 +213,7 @@ function hasJoinedSince(
   return worker?.ready === 'True' && valueOf(signer)?.alive === true;
 }
 
-/** Such a node needs a serving certificate now, so its CSR is reported immediately. */
+/** A node without a valid serving certificate needs one now, so its CSR is reported without the usual delay. */
 function lacksServingCertificate({ master }: ObservedMaster): boolean {
   const kubelet = valueOf(master.kubelet);
   const serving = kubelet?.servingCertificate;
@@ -218,4 +223,14 @@ function lacksServingCertificate({ master }: ObservedMaster): boolean {
 
 function nodeOf({ node, requester }: Pick<PendingKubeletCsr, 'node' | 'requester'>): string {
   return node ?? requester.replace(/^system:node:/, '');
+}
+
+function describeDays(days: number): string {
+  return days === 1 ? 'a day' : `${days} days`;
+}
+
+function describeExpiry(hoursLeft: number): string {
+  if (hoursLeft < 0) return 'has expired';
+  const days = Math.floor(hoursLeft / 24);
+  return days >= 2 ? `expires in ${days} days` : `expires in ${Math.floor(hoursLeft)} hours`;
 }

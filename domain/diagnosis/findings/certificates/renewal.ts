@@ -34,14 +34,13 @@ export const controlPlaneCertificateFindings = {
       const [first] = found;
       if (!first) return undefined;
       const { node, name, text, isInvalid } = first;
-      const more =
-        found.length === 1
-          ? ''
-          : `, and ${found.length - 1} more ${isInvalid ? 'cannot be used' : 'will expire soon'}`;
+      const state = isInvalid ? 'cannot be used' : 'will expire soon';
+      const more = found.length === 1 ? '' : `, and ${found.length - 1} more ${state}`;
+      const where = node === undefined ? '' : ` on ${node}`;
       return {
         severity: isInvalid ? 'critical' : 'warning',
         ...(node !== undefined && found.every((one) => one.node === node) && { node }),
-        sentence: `the certificate ${name}${node === undefined ? '' : ` on ${node}`} ${text}${more}`,
+        sentence: `the certificate ${name}${where} ${text}${more}`,
         evidence: all.slice(0, 20).map((one) => ({ fact: `${one.name} ${one.text}`, source: one.source })),
         ...(node === undefined
           ? { commands: ['oc get csr', 'oc get clusteroperators kube-apiserver'] }
@@ -82,7 +81,7 @@ function problemOf(
   if (role === 'kubelet') return undefined;
   if (!validity) return { isInvalid: true, text: 'cannot be parsed' };
   const [fromMs, untilMs] = [Date.parse(validity.notBefore), Date.parse(validity.notAfter)];
-  // `certificate-renewal.ts` reports the expiry of those that a runbook renews.
+  // `certificateRenewalFindings` reports the expiry of the certificates that a runbook renews.
   if (role !== undefined && !isCa(certificate) && fromMs - nowMs <= 5 * 60_000) return undefined;
   if (untilMs < nowMs) return { isInvalid: true, text: `expired ${describeSpan(nowMs - untilMs)} ago` };
   if (fromMs - nowMs > 5 * 60_000)
@@ -95,14 +94,17 @@ export function describeSpan(ms: number): string {
   return ms < 2 * DAY_MS ? formatDuration(ms, { pad: false }) : `${Math.floor(ms / DAY_MS)} days`;
 }
 
-/** Certificates that no operator renews. Only those have a role. ControlPlaneCertificates repairs these findings. */
+/**
+ * Findings about the certificates that no operator renews, which are those that have a `role`. The
+ * ControlPlaneCertificates runbook repairs them.
+ */
 export const certificateRenewalFindings = {
   ControlPlaneCertificatesExpired: {
     headline: 'the control plane certificates have expired',
     breaks: 'certificates',
     find: (context) => {
       const expired = expiredIn(context.observation);
-      if (expired.length === 0) return strandedKubelets(context);
+      if (expired.length === 0) return kubeletsWithoutCertificate(context);
       if (isClusterWide(context, nodesOf(expired))) return outage(expired, context.observation);
       return nodesOf(expired).map((node): Occurrence => {
         const own = expired.filter(({ master }) => master.name === node);
@@ -136,9 +138,14 @@ export const certificateRenewalFindings = {
       const errors = observation.masters.flatMap((master) =>
         oldCredentialErrors(master).map((error) => loggedFact(master, error)),
       );
+      const components = listOf([...new Set(found.map(({ component }) => component))]);
+      const effect =
+        haveStopped || errors.length > 0
+          ? 'still use the previous ones'
+          : 'will stop working when the previous ones expire';
       return {
         severity: haveStopped ? 'critical' : 'warning',
-        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${listOf([...new Set(found.map(({ component }) => component))])} did not restart, and ${haveStopped || errors.length > 0 ? 'still use the previous ones' : 'will stop working when the previous ones expire'}`,
+        sentence: `the certificates on ${listOf(nodesOf(found))} changed, but ${components} did not restart, and ${effect}`,
         evidence: found.map(({ master, certificate, component }) => ({
           fact: `${certificate.name} was modified at ${certificate.modifiedAt}, after ${component} started`,
           source: master.host?.source ?? '',
@@ -175,10 +182,13 @@ function expiredIn(observation: Observation): Found[] {
   return observation.api.known && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
 }
 
-/** A lost certificate has the same effect as an expired one, and KubeletAuthRecovery needs the API. */
-function strandedKubelets(context: DiagnosisContext): Occurrence[] {
+/**
+ * Finds kubelets whose certificate is missing while the API is down. They are reported like an expiry, because the
+ * effect is the same, and KubeletAuthRecovery cannot run without the API.
+ */
+function kubeletsWithoutCertificate(context: DiagnosisContext): Occurrence[] {
   const { observation } = context;
-  const stranded = observation.masters
+  const affected = observation.masters
     .filter((master) => !isReset(master))
     .filter(
       ({ host, kubelet, apiServer }) =>
@@ -202,17 +212,12 @@ function strandedKubelets(context: DiagnosisContext): Occurrence[] {
       repairFirst: true,
     };
   };
-  if (
-    isClusterWide(
-      context,
-      stranded.map(({ name }) => name),
-    )
-  )
-    return [occurrence(stranded)];
-  return stranded.map((master) => occurrence([master], master.name));
+  const nodes = affected.map(({ name }) => name);
+  if (isClusterWide(context, nodes)) return [occurrence(affected)];
+  return affected.map((master) => occurrence([master], master.name));
 }
 
-/** Whether the expiry makes the difference between a working control plane and none. */
+/** Whether the failure of these nodes breaks a quorum that would otherwise exist. */
 function isClusterWide({ members }: DiagnosisContext, nodes: string[]): boolean {
   const affected = members.filter(({ name }) => nodes.includes(name));
   const failed = members.filter((one) => !affected.includes(one) && !valueOf(one.health)?.healthy);
@@ -234,7 +239,7 @@ function describe(found: Found[], { at }: Observation): { sentence: string; evid
   const expiry = (one: Found) => {
     const leftMs = endOf(one) - Date.parse(at);
     if (leftMs < 0) return `expired ${describeSpan(-leftMs)} ago`;
-    // An alert is read days after it was written.
+    // The date is included because an alert may be read days after it was sent.
     return `expires in ${describeSpan(leftMs)}, on ${new Date(endOf(one)).toJSON()?.slice(0, 10)}`;
   };
   const first = found[0]!;

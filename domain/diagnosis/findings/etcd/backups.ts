@@ -11,7 +11,7 @@ function isRecent(time: string | undefined, at: string, everyMs: number): boolea
   return isWithinMinutes(time, at, (2 * everyMs) / 60_000 + 30);
 }
 
-/** With a schedule, BackupOverdue reports a missing backup. */
+/** Whether backups make NoRecentSnapshot unnecessary. If they are scheduled, BackupOverdue reports a missing one. */
 function isCoveredBy({ everyMs, latest }: BackupStatus, at: string): boolean {
   return everyMs !== undefined || isWithinMinutes(valueOf(latest)?.newest, at, TWO_DAYS);
 }

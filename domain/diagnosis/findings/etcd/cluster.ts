@@ -119,7 +119,7 @@ export const etcdClusterFindings = {
     },
   },
 
-  /** If the other members still serve, this is `EtcdSplit`. */
+  /** If the other members still serve the original cluster, `EtcdSplit` is reported instead. */
   EtcdStartedEmpty: {
     headline: 'etcd has lost its data and started an empty cluster',
     breaks: 'etcd',
@@ -175,10 +175,9 @@ export const etcdClusterFindings = {
       if (!down) return undefined;
       const { members, observation } = context;
       const left = members.length - down.length;
-      const isConfirmed = down.every(({ health }) => health.known);
       return {
         severity: 'critical',
-        sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
+        sentence: describeQuorumLoss(members, down),
         ...(members.length === 1 && describeOnlyMember(members[0]!)),
         evidence: [
           ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
@@ -241,7 +240,7 @@ function remedyForQuorum(
   return { commands: commandsFor(master, 'etcd'), commandsOn: listOf(intact.map(({ name }) => name)) };
 }
 
-/** A restore is no remedy for members that have their data and have not been given the chance to start. */
+/** Advises restarting the kubelet, instead of a restore, if the members have their data but were never started. */
 function awaitedStart(down: ObservedMember[], context: DiagnosisContext): Partial<Occurrence> | undefined {
   const { observation } = context;
   const names = startable(
@@ -266,7 +265,10 @@ function awaitedStart(down: ObservedMember[], context: DiagnosisContext): Partia
   };
 }
 
-/** A member that is alone in its member list elects itself at once. */
+/**
+ * Describes an outage of the only master's member. A member that is alone in its member list elects itself at once, so
+ * one without a leader probably lists another voter.
+ */
 function describeOnlyMember({ name, health }: ObservedMember): { headline: string; sentence: string } {
   if (!valueOf(health)?.detail.includes('RAFT NO LEADER'))
     return {
@@ -277,4 +279,13 @@ function describeOnlyMember({ name, health }: ObservedMember): { headline: strin
     headline: 'etcd has lost quorum',
     sentence: `etcd on ${name} runs but has no quorum, so its member list probably has a voter that no longer exists, such as that of a deleted master. Do not remove its data`,
   };
+}
+
+function describeQuorumLoss(members: ObservedMember[], down: ObservedMember[]): string {
+  const left = members.length - down.length;
+  const survivors = left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`;
+  const verb = left > 1 ? 'are' : 'is';
+  const state = down.every(({ health }) => health.known) ? 'down' : 'down or unreachable';
+  const nodes = listOf(down.map(({ name }) => name));
+  return `${survivors} ${verb} left, and quorum requires ${quorumOf(members.length)}: etcd is ${state} on ${nodes}. Do not remove anything, and do not restart anything that is still running`;
 }

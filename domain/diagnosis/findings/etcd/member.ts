@@ -92,7 +92,8 @@ export const etcdMemberFindings = {
       const list = listing?.view?.members;
       if (!listing || !list?.known) return undefined;
       const voters = list.value.filter(({ learner }) => !learner).length;
-      // While it is listed, no failed member can be replaced. On OpenShift, the operator may still be adding it.
+      // A learner that never started blocks the replacement of any failed member. It is not reported on OpenShift,
+      // where the operator may still be adding it.
       const isAbandoned = ({ learner, name }: Pick<EtcdMember, 'learner' | 'name'>) =>
         learner &&
         name === '' &&
@@ -143,7 +144,7 @@ function hasNoNode({ id, name }: EtcdMember, context: DiagnosisContext): boolean
 
 const unhealthyMembers = unhealthy('etcd', 'the etcd member');
 
-/** Needs only the master itself, unlike the assessment. */
+/** Detects an address change from the master's own files and interfaces, so it works without an etcd assessment. */
 const changedAddresses = onEachMaster(({ master }, { observation }) => {
   const change = explainAddressChange(master, observation);
   return change && { severity: 'critical', ...change };
@@ -179,13 +180,14 @@ function dataFaults(context: DiagnosisContext, wanted: FaultKind): Occurrence[] 
         : [];
     }
     if (fault?.cause !== wanted || member.name === first?.node) return [];
-    const sentence = `the etcd member on ${member.name} ${wanted === 'data-lost' ? 'has lost' : 'cannot read'} its data`;
+    const problem = wanted === 'data-lost' ? 'has lost' : 'cannot read';
+    const sentence = `the etcd member on ${member.name} ${problem} its data`;
     const advice = adviceWhileJoining(member.name, context);
     return [{ severity: 'critical', node: member.name, sentence, evidence: fault.evidence, ...advice }];
   });
 }
 
-/** A new member has no data until it starts, which must not prompt a second repair. */
+/** A new member has no data until it starts. The advice is to wait, so that nobody starts a second repair. */
 function adviceWhileJoining(node: string, { etcd, observation }: DiagnosisContext): Pick<Occurrence, 'fix'> {
   if (!platformOf(observation).members.promotesLearners) return {};
   if (!etcd?.memberStates.some(({ master, state }) => master.name === node && state === 'joining')) return {};

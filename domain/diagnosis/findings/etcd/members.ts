@@ -50,7 +50,8 @@ export function alarmsOf({ members }: DiagnosisContext, wanted: EtcdAlarm['type'
     for (const { memberId, type } of view.alarms.value) {
       if (type !== wanted) continue;
       const at = members.find((one) => valueOf(one.view?.self)?.memberId === memberId);
-      const fact = `alarm ${type} of member ${memberId}${at ? ` on ${at.name}` : ''}`;
+      const where = at ? ` on ${at.name}` : '';
+      const fact = `alarm ${type} of member ${memberId}${where}`;
       raised.set(memberId, { fact, source: view.alarms.source });
     }
   }
@@ -67,7 +68,8 @@ export const sizeFacts = statusFacts(({ dbSizeBytes, dbInUseBytes, dbQuotaBytes 
 });
 
 export const revisionFacts = statusFacts(({ revision, raftTerm, raftIndex, leader }) => {
-  return `revision ${revision}, term ${raftTerm}, index ${raftIndex}, ${leader === '0' ? 'no leader' : `leader ${leader}`}`;
+  const leadership = leader === '0' ? 'no leader' : `leader ${leader}`;
+  return `revision ${revision}, term ${raftTerm}, index ${raftIndex}, ${leadership}`;
 });
 
 export function clusterFacts({ name, view }: ObservedMember): Evidence[] {

@@ -45,9 +45,10 @@ export const etcdSpaceFindings = {
       if (!api.known || api.value.through || !signer.known || signer.value.alive) return undefined;
       if (context.masters.length === 0 || !context.masters.every(cannotRenewLease)) return undefined;
       const areAlarmsKnown = context.members.some(({ view }) => view?.alarms.known);
+      const hint = areAlarmsKnown ? '' : '. etcd may be out of space: its alarms could not be read';
       return {
         severity: 'critical',
-        sentence: `the API serves reads, but no kubelet or controller can renew its Lease${areAlarmsKnown ? '' : '. etcd may be out of space: its alarms could not be read'}`,
+        sentence: `the API serves reads, but no kubelet or controller can renew its Lease${hint}`,
         errors: context.masters.flatMap(({ master }) =>
           ownErrorsOf(master, 'kubelet', context.observation).slice(0, 1),
         ),
@@ -97,9 +98,11 @@ export const etcdSpaceFindings = {
       const [first] = large;
       if (!first) return undefined;
       const percent = Math.round((100 * first.status.dbSizeBytes) / first.quota);
+      const nodes = listOf(large.map(({ name }) => name));
+      const usage = isFragmented(first.status) ? fragmentedText : 'Most of the file is in use';
       return {
         severity: 'warning',
-        sentence: `the etcd database on ${listOf(large.map(({ name }) => name))} has reached ${percent}% of its quota and will reject writes at 100%. ${isFragmented(first.status) ? fragmentedText : 'Most of the file is in use'}`,
+        sentence: `the etcd database on ${nodes} has reached ${percent}% of its quota and will reject writes at 100%. ${usage}`,
         evidence: context.members.flatMap(sizeFacts),
       };
     },
@@ -118,9 +121,10 @@ function refusedWrite({ observation }: DiagnosisContext): Occurrence | undefined
   );
   if (!refused || hosts.some(({ value }) => value.write?.outcome === 'works')) return undefined;
   const { outcome, message } = refused.value.write!;
+  const rejecter = outcome === 'failed' ? 'etcd' : 'admission';
   return {
     severity: 'critical',
-    sentence: `the API serves reads, but ${outcome === 'failed' ? 'etcd' : 'admission'} rejects writes`,
+    sentence: `the API serves reads, but ${rejecter} rejects writes`,
     evidence: [],
     errors: [
       { fact: `a test write through the API server on ${refused.name}: ${message}`, source: refused.source },
@@ -143,7 +147,7 @@ const fragmentedText = 'More than half of the file is free space, which defragme
 
 /** The warning threshold of OpenShift's `etcdDatabaseQuotaLowSpace` alert. */
 const quotaWarningRatio = 0.75;
-/** For an unknown quota. This is OpenShift's default, which `etcds/cluster` can raise. */
+/** Assumed on OpenShift if the quota is unknown. This is the default, which `etcds/cluster` can raise. */
 const openshiftQuota = 8 * 1024 ** 3;
 
 /** The kubelet has a valid certificate and reaches the API, but its Lease is stale. */
@@ -179,10 +183,11 @@ function slowDiskInLogs({ observation }: DiagnosisContext): Occurrence | undefin
   ];
   if (errors.length === 0) return undefined;
   const nodes = slow.map(({ master }) => master.name);
+  const problem = nodes.length === 0 ? 'are slow' : `on ${listOf(nodes)} keep taking more than a second`;
   return {
     severity: 'warning',
     ...(nodes.length === 1 && { node: nodes[0]! }),
-    sentence: `the disk writes of etcd ${nodes.length === 0 ? 'are slow' : `on ${listOf(nodes)} keep taking more than a second`} (10 ms is healthy)`,
+    sentence: `the disk writes of etcd ${problem} (10 ms is healthy)`,
     evidence: [],
     errors,
     commands: ['iostat -x 1 5', 'findmnt -T /var/lib/etcd'],

@@ -15,7 +15,7 @@ export const systemdEtcdFindings = new Set([
   'EtcdDatabaseLarge',
 ]);
 
-/** These stop a static pod, but not a unit with its own certificates. */
+/** These faults stop a static pod, but not a systemd unit that has its own certificates. */
 const unrelated = new Set([
   'ContainerRuntimeFailing',
   'ContainerRuntimeHung',

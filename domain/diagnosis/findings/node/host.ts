@@ -56,9 +56,10 @@ export const hostFindings = {
     find: onEachMaster(({ master }) => {
       const paths = (valueOf(master.host)?.fileSystems ?? []).flatMap(({ readOnly }) => readOnly);
       if (paths.length === 0) return undefined;
+      const verb = paths.length === 1 ? 'is' : 'are';
       return {
         severity: 'critical',
-        sentence: `on ${master.name}, ${listOf(paths)} ${paths.length === 1 ? 'is' : 'are'} read-only`,
+        sentence: `on ${master.name}, ${listOf(paths)} ${verb} read-only`,
         evidence: evidenceFrom(master.host?.source ?? '', [`not writable by root: ${paths.join(', ')}`]),
         errors: loggedRecently(master, /read-only file system|operation not permitted/),
         commands: [`findmnt -T ${shellWord(paths[0]!)}`, 'sudo dmesg | tail'],
@@ -187,9 +188,10 @@ function shortageOn(fileSystem: FileSystem, master: MasterObservation): Occurren
   const { isFull, free, option } = shortage;
   const { paths, largest } = fileSystem;
   const path = shellWord(paths[0]!);
+  const usage = largest === undefined ? '' : `. Largest: ${largest}`;
   return {
     severity: isFull ? 'critical' : 'warning',
-    sentence: `the file system of ${paths[0]} on ${master.name} has ${free} free${largest === undefined ? '' : `. Largest: ${largest}`}`,
+    sentence: `the file system of ${paths[0]} on ${master.name} has ${free} free${usage}`,
     evidence: evidenceFrom(master.host?.source ?? '', [`${paths.join(', ')}: ${free} free`]),
     errors: loggedRecently(master, /no space left on device/),
     commands: [`df ${option} ${path}`, `sudo du -ax ${option} ${path} | sort -h | tail`],
@@ -222,7 +224,10 @@ function differ(one: Range, other: Range): boolean {
   return Math.abs(aheadMs(one, other)) > TOLERANCE_MS;
 }
 
-/** A master is wrong if it differs from all others. If those do not form a majority, the worker's clock decides. */
+/**
+ * A master's clock is wrong if it differs from those of all other masters. Unless two of those agree with each other,
+ * it must also differ from the worker's clock.
+ */
 function measuredSkew(masters: MasterObservation[]): Occurrence[] {
   const clocks = masters.flatMap(({ name, host }) =>
     host?.known ? { name, range: host.value.clockAheadMs, source: host.source } : [],
@@ -233,7 +238,8 @@ function measuredSkew(masters: MasterObservation[]): Occurrence[] {
     const othersAgree = more.some((other) => !differ(first.range, other.range));
     if (!othersAgree && !differ(range, { min: 0, max: 0 })) return [];
     const ms = aheadMs(range, first.range);
-    const skew = `at least ${formatDuration(Math.abs(ms), { pad: false })} ${ms > 0 ? 'ahead of' : 'behind'} ${first.name}`;
+    const direction = ms > 0 ? 'ahead of' : 'behind';
+    const skew = `at least ${formatDuration(Math.abs(ms), { pad: false })} ${direction} ${first.name}`;
     return {
       severity: Math.abs(ms) >= CRITICAL_MS ? 'critical' : 'warning',
       node: name,

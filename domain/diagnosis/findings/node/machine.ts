@@ -89,7 +89,10 @@ export const machineFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** The node has verified that it is this master. A running kubelet keeps its name until it restarts. */
+/**
+ * Reports a changed hostname on a machine that the node script has identified as this master. The Node may still be
+ * Ready, because a running kubelet keeps its name until it restarts.
+ */
 function renamed(master: MasterObservation): Occurrence | undefined {
   const { name, host } = master;
   const hostname = configurationOf(master)?.nodeName ?? name;

@@ -12,7 +12,7 @@ import { respondsLocally } from '../../programs.ts';
 import { dataFaultOf } from '../etcd/members.ts';
 
 export const manifestFindings = {
-  /** It explains other findings, so `differences/explain.ts` adds it after they have been found. */
+  /** This finding is derived from the others, so `differences/explain.ts` adds it after they have been found. */
   ConfigurationDiffers: {
     headline: 'NODE is misconfigured',
     find: () => undefined,
@@ -31,7 +31,7 @@ export const manifestFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** What follows when each component is down. */
+/** The findings that an outage of each component can cause. */
 const effects: Record<Component, string[]> = {
   etcd: ['EtcdQuorumLost', 'EtcdMemberUnhealthy', 'ApiServerUnhealthy'],
   'kube-apiserver': ['ApiServerUnhealthy'],

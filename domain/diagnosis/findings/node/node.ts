@@ -92,7 +92,8 @@ export const nodeFindings = {
     find: onEachMaster(({ master, kubelet }) => {
       if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;
       const [first, ...more] = missingMirrorPods(master);
-      const sentence = `the kubelet on ${master.name} is working, but ${first}${more.length === 0 ? '' : `, and ${more.length} more with the same problem`}`;
+      const others = more.length === 0 ? '' : `, and ${more.length} more with the same problem`;
+      const sentence = `the kubelet on ${master.name} is working, but ${first}${others}`;
       // The kubelet retries only about once a minute.
       const errors = loggedRecently(master, /mirror pod/);
       return {

@@ -54,7 +54,10 @@ export const stalledFindings = {
   },
 } satisfies Record<string, FindingDefinition>;
 
-/** The classification names only one fault, and none without the Node. A hang must be repaired regardless. */
+/**
+ * Checks for a hang separately, because the kubelet's classification names only one fault, and none if the Node cannot
+ * be read. A hang must be repaired in both cases.
+ */
 function hung(
   observed: ObservedMaster,
   context: DiagnosisContext,
@@ -72,7 +75,7 @@ function hung(
   });
 }
 
-/** Names KubeletRestart only if nothing shows that it would refuse. */
+/** Proposes KubeletRestart, unless the observation already shows that the runbook would refuse. */
 function needsRestart(
   observed: ObservedMaster,
   context: DiagnosisContext,

@@ -74,7 +74,7 @@ export const podFindings = {
       const [guard] = failing(observed, 'health check');
       if (!guard) return undefined;
       const [, name = guard.pod] = /^[^/]+\/(.+)-guard-/.exec(guard.pod) ?? [];
-      const times = `${guard.times} ${guard.times === 1 ? 'health check' : 'health checks'}`;
+      const times = guard.times === 1 ? '1 health check' : `${guard.times} health checks`;
       const where = `the static pod ${name} on ${observed.master.name}`;
       return {
         ...(guard.goesOn
@@ -147,8 +147,8 @@ function probeFailureOf(
   const events = (valueOf(functions?.events) ?? []).filter(
     ({ object, reason }) => reason === 'Unhealthy' && object.endsWith(`/${main.pod}`),
   );
-  // A 5xx status or a timeout comes from a fault that has since ended. A starting container refuses connections, and a
-  // starting API server responds with 403.
+  // Only responses that indicate a misconfigured probe count. A 5xx status or a timeout comes from a fault that has
+  // since ended. During startup, a container refuses connections, and an API server responds with 403.
   const killedBy = events.find(({ message }) =>
     /^Liveness .*statuscode: 403|^(Liveness|Startup) .*(statuscode: 40[014]|HTTP response to HTTPS)/.test(
       message,
