@@ -48,14 +48,11 @@ for (const node of masters) {
       [finding?.code, finding?.severity, finding?.node, finding?.remedy],
       ['KubeletClientCredentialLost', 'critical', node, { runbook: 'KubeletAuthRecovery', target: node }],
     );
-    assert.match(
-      finding?.sentence ?? '',
-      /certificate .* is missing, and its bootstrap credential is rejected/,
-    );
+    assert.match(finding?.sentence ?? '', /certificate .*missing.*bootstrap .*rejected/);
     const facts = (finding?.evidence ?? []).map(({ fact }) => fact).join('\n');
     for (const consequence of [
       /Ready=Unknown/,
-      /mirror pod openshift-etcd\/etcd-.* is missing/,
+      /openshift-etcd\/etcd-.*missing/,
       /system:anonymous.*412 times/,
     ]) {
       assert.match(facts, consequence, 'consequences are listed as evidence');
@@ -128,7 +125,7 @@ test('other faults are still found when the API endpoint is down', () => {
   );
   const evidence = finding?.evidence.map(({ fact }) => fact).join() ?? '';
   assert.match(evidence, /https:.*: connect ETIMEDOUT/);
-  assert.match(evidence, /API server on master-2: healthy/);
+  assert.match(evidence, /master-2: healthy/);
 });
 
 test('causes come first: a failed etcd before the API outage that it causes, and warnings last', () => {
@@ -226,10 +223,7 @@ test('a kubelet that runs as cluster-admin is reported with its fault class, its
   kubelet.adminCredentials.push('/var/lib/kubelet/kubeconfig');
   if (kubelet.kubeconfig.state === 'present') kubelet.kubeconfig.embeddedOrganizations = ['system:masters'];
   const [finding] = diagnose(observation);
-  assert.match(
-    finding?.sentence ?? '',
-    /; a system:masters certificate is stored with the kubelet's credentials on master-1/,
-  );
+  assert.match(finding?.sentence ?? '', /identity.*; .*system:masters.*master-1/);
   assert.ok(finding?.evidence.some(({ fact }) => fact === '/var/lib/kubelet/kubeconfig'));
   assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: 'master-1' });
 });

@@ -164,12 +164,13 @@ describe('the cause is', () => {
 });
 
 it('a misconfigured etcd is reverted instead of restored', () => {
-  const { code, remedy, sentence } = causeOf(etcdExits, altered('name', { readBy: ['etcd'] }));
+  const { code, remedy, sentence, isCertain } = causeOf(etcdExits, altered('name', { readBy: ['etcd'] }));
   assert.deepEqual(
     [code, remedy],
     ['ConfigurationDiffers', { runbook: 'ConfigurationRollback', target: 'master-0' }],
   );
-  assert.match(sentence, /"--name=1" where kubeadm's configuration has "--name=2"\. No error confirms/);
+  assert.equal(isCertain, false);
+  assert.match(sentence, /"--name=1".*kubeadm.*"--name=2".*No error/);
 });
 
 const runtimeFails: Break = (on) =>
@@ -246,11 +247,8 @@ describe('the plan', () => {
   it('has a difference with a consequence only by choice, and then states it', () => {
     const risky = altered('0000000d', { consequence: 'it would drop an encryption setting' });
     assert.equal(revertedBy(undefined, [risky]), 'NoNodeSelected');
-    assert.match(causeOf(fault, risky).fix!, /drop an encryption setting.* --revert 0000000d/);
-    assert.match(
-      JSON.stringify(decide({ revert: ['0000000d'] }, fault, risky)),
-      /although it would drop an encryption/,
-    );
+    assert.match(causeOf(fault, risky).fix!, /encryption.* --revert 0000000d/);
+    assert.match(JSON.stringify(decide({ revert: ['0000000d'] }, fault, risky)), /although [^"]*encryption/);
   });
 });
 

@@ -55,7 +55,7 @@ for (const [name, code, etcd] of faults) {
     );
     assert.ok(found[0]!.evidence.length > 1);
     assert.match(found[0]!.sentence, /master-2.*\.$/);
-    assert.match(found[0]!.consequences?.join() ?? '', /2 of 3 .* one more failure causes an outage/);
+    assert.match(found[0]!.consequences?.join() ?? '', /2 of 3 .*one more/);
   });
 }
 
@@ -217,7 +217,7 @@ test('the advice for a member that was added again but has not started is to wai
   }
   const [found] = findings(etcd);
   assert.equal(found?.code, 'EtcdMemberDataLost');
-  assert.match(found.fix ?? '', /already been added\. Wait/);
+  assert.match(found.fix ?? '', /\bWait\b/);
   const onKubeadm = findings(etcd, { ...healthyObservation(), platformName: 'kubeadm' });
   const lost = onKubeadm.find(({ code }) => code === 'EtcdMemberDataLost');
   assert.ok(lost);

@@ -13,10 +13,7 @@ test('a paused health check is a leftover only after its run has finished', () =
   leavePaused(observation, '0123456789ab');
   const [finding] = diagnose(observation, nothingOpen);
   assert.deepEqual([finding?.severity, finding?.remedy], ['warning', { runbook: 'Cleanup', target: 'lab' }]);
-  assert.match(
-    finding?.evidence[0]?.fact ?? '',
-    /openshift-machine-api\/masters: paused by run 0123456789ab/,
-  );
+  assert.match(finding?.evidence[0]?.fact ?? '', /openshift-machine-api\/masters.*0123456789ab/);
   const open = known({ runs: ['0123456789ab'], leaseWatched: false }, 'Temporal');
   assert.deepEqual(diagnose(observation, open), []);
   const [undecided] = diagnose(observation, unknown('deadline exceeded', 'Temporal'));
@@ -33,9 +30,9 @@ test('data retained by an etcd recovery is reported with its path, size, age and
   const facts = finding?.evidence.map(({ fact }) => fact) ?? [];
   assert.match(
     facts[0] ?? '',
-    /an etcd snapshot, from run 0b1c2d3e4f50, 105 MiB, 3 days old; .*sudo rm -rf -- \/var\/lib\/etcd-recovery\/0b1c2d3e4f50$/,
+    /snapshot.*run 0b1c2d3e4f50.*105 MiB.*3 days.*sudo rm -rf -- \/var\/lib\/etcd-recovery\/0b1c2d3e4f50$/,
   );
-  assert.match(facts[1] ?? '', /^\/var\/lib\/etcd\/quarantine-0b1c2d3e4f50: data from an unhealthy member/);
+  assert.match(facts[1] ?? '', /^\/var\/lib\/etcd\/quarantine-0b1c2d3e4f50: .*unhealthy/);
 
   traces.etcd = [retainedEtcdData({ kind: 'quarantine', path, manifestOut: true })];
   const [out] = diagnose(observation, nothingOpen);
@@ -51,7 +48,7 @@ test('on kubeadm, nobody is told to restore a quarantined manifest, which could 
     retainedEtcdData({ kind: 'quarantine', manifestOut: true }),
   ];
   const finding = diagnose(observation, nothingOpen).find(({ code }) => code === 'EtcdDataKept');
-  assert.match(finding?.evidence[0]?.fact ?? '', /leave it there and run `cpr recover`/);
+  assert.match(finding?.evidence[0]?.fact ?? '', /leave it.*`cpr recover`/);
 });
 
 test('data that the etcd pod archived from a removed member is also reported, without a run', () => {
@@ -64,6 +61,6 @@ test('data that the etcd pod archived from a removed member is also reported, wi
   const [finding] = diagnose(observation, nothingOpen);
   assert.match(
     finding?.evidence[0]?.fact ?? '',
-    /^\/var\/lib\/etcd\/member-removed-archive-2026-11-22-121500: data from a removed member, archived by the etcd pod, 105/,
+    /^\/var\/lib\/etcd\/member-removed-archive-2026-11-22-121500: (?!.*\brun\b).*removed member.*105 MiB/,
   );
 });

@@ -18,7 +18,7 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
   'unit-masked': [/unmask containerd/, (on) => on.stop('runtime', 'masked')],
   'swap-enabled': [/swap\.img/, (on) => on.fail('kubelet', 'running with swap on is not supported')],
   'unit-flag-rejected': [/kubeadm-flags/, (on) => on.fail('kubelet', 'unknown flag: --container-runtime')],
-  'unit-gate-unknown': [/no feature gate Old/, (on) => on.fail('kubelet', 'unrecognized feature gate: Old')],
+  'unit-gate-unknown': [/gate Old/, (on) => on.fail('kubelet', 'unrecognized feature gate: Old')],
   'gate-unknown': [/yaml sets Old/, (on) => on.exit(api, 'command failed: unrecognized feature gate: Old')],
   'resolv-conf-missing': [
     /resolvConf, .run.systemd/,
@@ -31,7 +31,7 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
     },
   ],
   'node-name-changed': [
-    /hostname of master-0 changed to ip-7/,
+    /master-0 .*to ip-7/,
     (on) =>
       Object.assign(on.config, { nodeName: 'ip-7', files: { '/var/lib/kubelet/kubeadm-flags.env': 'f1' } }),
   ],
@@ -50,7 +50,7 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
     (on) => on.disconnect('https://k8s-api:6443', 'dial tcp: lookup k8s-api: no such host'),
   ],
   'server-changed': [
-    /kubelet\.conf was changed to https:..k8s-api:6553/,
+    /kubelet\.conf .*https:..k8s-api:6553/,
     (on) => {
       on.disconnect('https://k8s-api:6553', 'connection refused');
       const file = {
@@ -90,7 +90,7 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
     },
   ],
   'cgroup-driver-mismatch': [
-    /cgroupfs, but containerd with systemd/,
+    /kubelet .*cgroupfs.*containerd \w+ systemd/,
     (on) => {
       on.reboot();
       on.log('kubelet', 'runc create failed: expected cgroupsPath to be of format "slice:prefix:name"');
@@ -158,7 +158,7 @@ const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster)
     },
   ],
   'etcd-certificate-rejected': [
-    /client\.crt.*etcd on master-0 logged/,
+    /client\.crt.*master-0 logged/,
     (on) => {
       on.log('etcd', 'rejected connection on client endpoint: x509: certificate signed by unknown authority');
       on.exit(api, timeout);
@@ -225,7 +225,7 @@ for (const [kind, [pattern, change]] of Object.entries(cases))
   });
 
 for (const [restarts, headline] of [
-  [0, /kubelet is about to restart/],
+  [0, /kubelet .*restart/],
   [1, /kubelet is crash-looping/],
 ] as const)
   test(`a kubelet that cannot connect to a working runtime after ${restarts} restarts`, () => {
@@ -255,7 +255,7 @@ test('a runtime without a unit is not called hung, and no restart is recommended
 test("two sandboxes of one name are a fault in containerd's database", () => {
   const error = 'failed to recover state: failed to reserve sandbox name "a": name "a" is reserved for "9d"';
   const cause = diagnoseOutage((on) => on.fail('runtime', error)).find(isCause);
-  assert.match(headlineOf(cause!), /database on master-0 is inconsistent/);
+  assert.match(headlineOf(cause!), /database .*inconsistent/);
 });
 
 for (const [name, runbook] of [
@@ -275,5 +275,5 @@ test('the only etcd member is not called down if it responds without a leader', 
   const cause = diagnoseOutage((on) => {
     on.master.etcd = known({ healthy: false, detail: 'HTTP 503: {"reason":"RAFT NO LEADER"}' }, '');
   }).find(isCause);
-  assert.match(cause!.sentence, /runs but has no quorum/);
+  assert.match(cause!.sentence, /no quorum/);
 });

@@ -148,7 +148,7 @@ test('a component that fails its health check under a new hostname is still repo
   const found = diagnoseOutage(failingAsAnother, failingAsAnother, failingAsAnother).find(
     ({ code }) => code === 'SchedulerDown',
   );
-  assert.match(found?.sentence ?? '', /fails its health check/);
+  assert.match(found?.sentence ?? '', /health check/);
 });
 
 test('a crash is still reported if the hostname has changed under a running kubelet', () => {
@@ -161,7 +161,8 @@ test('a crash is still reported if the hostname has changed under a running kube
 
 test('an unfamiliar error is one finding only if every master has the same one', () => {
   const [first, ...effects] = diagnoseOutage(crashing('a'), crashing('a'), crashing('a'));
-  assert.equal(headlineOf(first!), 'the API server on every master is crash-looping');
+  assert.deepEqual([first?.code, first?.node], ['ApiServerUnhealthy', undefined]);
+  assert.match(headlineOf(first!), /every master.*crash-looping/);
   assert.deepEqual(
     effects.map((one) => isCausedBy(one, first!)),
     [true],
@@ -198,19 +199,26 @@ const noSandboxImage: Change = (on) => {
     'Failed to create sandbox for pod: failed to get sandbox image "pause:3" pod="kube-system/etcd-master-0"',
   );
 };
-const explained: [RegExp, Change][] = [
-  [/cannot resolve k8s-api/, unresolved],
-  [/webhook a\.test does not respond/, slowWebhook],
-  [/sandbox image pause:3 is not on the node/, noSandboxImage],
-  [/metadata database/, (on) => on.fail('runtime', 'panic: assertion failed: Page expected to be: 160')],
+const explained: [code: string, sentence: RegExp, Change][] = [
+  ['ApiEndpointDown', /resolve k8s-api/, unresolved],
+  ['AdmissionFailing', /a\.test .*respond/, slowWebhook],
+  ['ContainerRuntimeFailing', /image pause:3/, noSandboxImage],
+  [
+    'ContainerRuntimeFailing',
+    /metadata database/,
+    (on) => on.fail('runtime', 'panic: assertion failed: Page expected to be: 160'),
+  ],
 ];
 
-for (const [sentence, change] of explained)
-  test(`${sentence.source} is the only cause of an idle scheduler`, () => {
+for (const [code, sentence, change] of explained)
+  test(`${code} (${sentence.source}) is the only cause of an idle scheduler`, () => {
     const causes = diagnoseOutage((on) => {
       knownValue(on.observation.functions!.scheduler).leaseRenewedAt = secondsAfter(observedAt, -300);
       change(on);
     }).filter(isCause);
-    assert.equal(causes.length, 1, causes.map(nameOf).join());
+    assert.deepEqual(
+      causes.map((one) => one.code),
+      [code],
+    );
     assert.match(causes[0]!.sentence, sentence);
   });

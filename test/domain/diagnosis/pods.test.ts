@@ -6,22 +6,27 @@ import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { crashing, logFailingPods, unresponsiveGuard } from '../../support/faults/pods.ts';
 import { healthyObservation } from '../../support/observations.ts';
 
-function messagesFor(...pods: FailingPod[]): string[] {
+function findingsFor(...pods: FailingPod[]) {
   const observation = healthyObservation();
   logFailingPods(observation, ...pods);
-  const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'none'));
-  return findings.map(({ severity, sentence }) => `${severity}: ${sentence}`);
+  return diagnose(observation, known({ runs: [], leaseWatched: false }, 'none'));
 }
 
 test('a static pod that was restarted is only informational', () => {
-  assert.deepEqual(messagesFor(unresponsiveGuard), [
-    'info: The static pod etcd on master-1 failed 4 health checks, most recently at 2026-11-22T11:50:00.000Z, and has responded since. This happens on every restart.',
-  ]);
+  const [finding, ...others] = findingsFor(unresponsiveGuard);
+  assert.deepEqual(
+    [finding?.code, finding?.node, finding?.severity, others],
+    ['StaticPodSilent', 'master-1', 'info', []],
+  );
+  assert.match(finding?.sentence ?? '', /pod etcd .* 4 .*2026-11-22T11:50:00/);
 });
 
 test('crash-looping pods are reported together, without those that have recovered', () => {
   const [one, other, over] = ['openshift-x/a', 'openshift-x/b', 'openshift-x/c'].map(crashing);
-  assert.deepEqual(messagesFor(one!, other!, { ...over!, goesOn: false }), [
-    'info: The kubelet on master-1 keeps restarting openshift-x/a and openshift-x/b (CrashLoopBackOff).',
-  ]);
+  const [finding, ...others] = findingsFor(one!, other!, { ...over!, goesOn: false });
+  assert.deepEqual(
+    [finding?.code, finding?.node, finding?.severity, others],
+    ['PodsCrashLooping', 'master-1', 'info', []],
+  );
+  assert.deepEqual(finding?.sentence.match(/openshift-x\/\w/g), ['openshift-x/a', 'openshift-x/b']);
 });

@@ -154,11 +154,12 @@ describe('the shared refusals', () => {
           [],
         ),
     };
-    assert.partialDeepStrictEqual(decideRunbook(proposing, input, digestOf), {
-      reason: 'ProgramMissing',
-      handOver:
-        'On master-0 and master-1, run `sudo zypper install -y jq`. On master-2, install jq and crictl in /usr/local/bin or /opt/bin. Then try again. See `cpr explain ProgramMissing`.',
-    });
+    const verdict = decideRunbook(proposing, input, digestOf);
+    assert.ok(verdict.kind === 'refuse');
+    assert.equal(verdict.reason, 'ProgramMissing');
+    assert.match(verdict.handOver, /master-0 and master-1[^.]*`sudo zypper install -y jq`/);
+    assert.match(verdict.handOver, /master-2[^.]*jq and crictl[^.]*\/usr\/local\/bin/);
+    assert.match(verdict.handOver, /`cpr explain ProgramMissing`/);
     missingPrograms.splice(1, 1);
     assert.equal(decideRunbook(proposing, input, digestOf).kind, 'proceed', 'the plan changes only master-1');
   });

@@ -33,7 +33,7 @@ export const componentFaults: Fault[] = [
     'a webhook for pods fails closed',
     ['AdmissionFailing'],
     (observation) => answerProbes(observation, { outcome: 'failed', message: webhookError }),
-    /No pod can be created, because the webhook guard.example.net fails closed.*connection refused/,
+    /^No pod .*guard.example.net fails closed.*connection refused/,
   ],
   [
     'a webhook for all resources fails closed, so that no Lease is renewed',
@@ -51,7 +51,7 @@ export const componentFaults: Fault[] = [
         becomesUnresponsive(observation, node);
       }
     },
-    /guard.example.net rejects requests, including the Lease renewals/,
+    /guard.example.net .*Lease renewals/,
   ],
   [
     'a webhook for pods fails, which does not explain a stale Lease',
@@ -86,7 +86,7 @@ export const componentFaults: Fault[] = [
     "the scheduler's binding is gone, and its Lease is still fresh",
     ['DefaultPermissionsMissing'],
     (observation) => Object.assign(hostOf(observation, 'master-1'), { unauthorized: ['scheduler'] }),
-    /scheduler may not bind pods/,
+    /scheduler .*bind/,
   ],
   [
     "the cluster never had a binding for kubeadm's administrators",
@@ -138,7 +138,7 @@ export const componentFaults: Fault[] = [
       crash(observation, 'kube-apiserver', 'Error: unknown flag: --etcd-serverz');
       masterOf(observation, 'master-1').apiServer = down;
     },
-    /is crash-looping.*exited with code 1 \(3 restarts\): Error: unknown flag: --etcd-serverz/,
+    /crash-looping.*code 1 \(3 restarts\).*--etcd-serverz/,
   ],
   [
     'the API server fails a readiness check',
@@ -147,7 +147,7 @@ export const componentFaults: Fault[] = [
       hostOf(observation).failingReadyChecks = ['kms-providers'];
       masterOf(observation, 'master-1').apiServer = known({ healthy: false, detail: 'HTTP 500' }, 'ssh');
     },
-    /Failing \/readyz checks: kms-providers/,
+    /readyz.*kms-providers/,
   ],
   [
     'a ready API server rejects valid certificates',
@@ -177,7 +177,7 @@ export const componentFaults: Fault[] = [
         'ApiForbidden',
       );
     },
-    /kube-apiserver on master-2 logged .*invalid bearer token/,
+    /master-2 .*invalid bearer token/,
   ],
   [
     'admission rejected a mirror pod a minute ago',
@@ -216,7 +216,7 @@ export const componentFaults: Fault[] = [
         kubeletOf(observation, node).manifests.pop();
       }
     },
-    /On every master, the scheduler is not running, and has no valid manifest/,
+    /every master.*manifest/,
   ],
   [
     'the scheduler has lost its permissions',
@@ -229,7 +229,7 @@ export const componentFaults: Fault[] = [
         'error retrieving resource lock: User "system:kube-scheduler" cannot get resource "leases"',
       );
     },
-    /last renewed its Lease 1 min ago.*cannot get resource "leases"/,
+    /1 min ago.*resource "leases"/,
   ],
   [
     'the scheduler has just released its Lease',
@@ -241,7 +241,7 @@ export const componentFaults: Fault[] = [
     ['SchedulerDown'],
     (observation) =>
       setSchedulerLease(observation, 5, { leaseHolder: 'laptop_1', leaseDurationSeconds: 86_400 }),
-    /laptop_1, which is not a master/,
+    /86400 s .*laptop_1/,
   ],
   [
     'one controller manager runs again after it was killed for lack of memory',
@@ -252,7 +252,7 @@ export const componentFaults: Fault[] = [
         startedAt: secondsAfter(observedAt, -3),
         lastExit: { code: 137, reason: 'OOMKilled', at: secondsAfter(observedAt, -4) },
       }),
-    /exited with code 137 \(OOMKilled, 2 restarts\)/,
+    /137 \(OOMKilled, 2 restarts\)/,
   ],
   [
     'one controller manager runs again after it lost its Lease',

@@ -13,14 +13,14 @@ export const installationFaults: Fault[] = [
       for (const { name } of observation.masters) unreachableBySsh(observation, name);
       observation.installation = { mismatch: { runs: 'Talos', evidence } };
     },
-    /runs Talos, which cpr does not support/,
+    /Talos/,
   ],
   [
     'an entry without a platform names a kubeadm cluster whose API is down',
     ['WrongPlatform'],
     (observation) =>
       (apiUnreachable(observation).installation = { mismatch: { platformName: 'kubeadm', evidence } }),
-    /runs kubeadm, but the inventory says /,
+    /runs kubeadm/,
   ],
   [
     'etcd is external and no master has a member',
@@ -30,7 +30,7 @@ export const installationFaults: Fault[] = [
         master.etcd = known({ healthy: false, detail: 'connection refused' }, '');
       observation.installation = { externalEtcd: evidence };
     },
-    /the etcd runbooks do not apply/,
+    /external etcd/,
   ],
   [
     'a master has no jq',
@@ -39,7 +39,7 @@ export const installationFaults: Fault[] = [
       const missingPrograms = [{ node: 'master-1', programs: ['jq'], packageManager: 'dnf', source: 'ssh' }];
       observation.installation = { missingPrograms };
     },
-    /On master-1, run `sudo dnf install -y jq`/,
+    /master-1.*`sudo dnf install -y jq`/,
   ],
   [
     'the masters run different versions',

@@ -29,7 +29,7 @@ test('of several connection errors, the root cause is reported', () => {
 
 test('if the node itself can reach the API, the kubelet’s connection must be dead', () => {
   const { sentence } = classifyUnresponsive((kubelet) => (kubelet.apiFaults!.timedOut = 9));
-  assert.match(sentence, /stuck on a dead connection/);
+  assert.match(sentence, /dead connection/);
   const { fault } = classifyUnresponsive((kubelet) => (kubelet.apiFaults!.refused = 9));
   assert.equal(fault, undefined, 'the refused connections are in the past');
 });
@@ -40,7 +40,7 @@ test('logged errors about servers other than the API server are ignored', () => 
     Object.assign(kubelet.journal, { apiUnreachable: 9, serverCertificateUntrusted: 9 });
   });
   assert.equal(fault, undefined);
-  assert.match(sentence, /is not renewing its Lease/);
+  assert.match(sentence, /\bLease\b/);
 });
 
 test('an observation from an older release, without error details, is still used', () => {

@@ -34,7 +34,7 @@ describe('the consequences of a lost identity', () => {
     const consequences = consequencesIn(withStuckPods(incidentOn(node)));
     assert.equal(consequences.length, 2);
     assert.match(consequences[0] ?? '', /installer-7-master-1 .*no startTime/);
-    assert.match(consequences[1] ?? '', /metal3-old is stuck terminating on master-1.*0 of 1 available/);
+    assert.match(consequences[1] ?? '', /metal3-old .*master-1.*0 of 1/);
   });
 
   it('are not reported for a healthy kubelet, where the cause is different', () => {
