@@ -11,7 +11,7 @@ const MAX_LISTED = 20;
 /** "Known clusters: a, b.", or only the three most similar names of a long list. */
 export function listKnown(what: string, written: string, known: readonly string[]): string {
   if (known.length <= MAX_LISTED) return `Known ${what}: ${known.join(', ') || 'none'}.`;
-  // No name is longer, and the comparison takes time for each character.
+  // No valid name is longer than 253 characters, and the cost of the comparison grows with the length.
   const similar = ranked(written.slice(0, 253), known).slice(0, 3);
   return `Of ${known.length} ${what}, the most similar are ${similar.map(({ candidate }) => candidate).join(', ')}.`;
 }

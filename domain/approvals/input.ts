@@ -10,7 +10,7 @@ export type Validation<T, Refusal extends string> =
   | { counts: T }
   | { refused: Refusal; sentence: string; expected: string; hint?: Hint };
 
-/** What `expected` is, if it is for a person who sends messages without cpr: JSON to paste, or how to sign it. */
+/** Describes what `expected` contains for a person who sends messages without cpr: JSON to paste, or how to sign. */
 export type Hint = 'payload' | 'signing';
 
 /** JSON for copying and pasting. Backticks are escaped because they would end the surrounding Markdown code. */

@@ -10,7 +10,7 @@ type Listed = Pick<PauseDescription, 'runId' | 'status' | 'startTime'>;
 
 const maxListed = 100;
 
-/** Each description costs one call. */
+/** Each description takes one call to Temporal, so their number is limited. */
 const maxDescribed = 10;
 
 /**

@@ -13,7 +13,10 @@ export interface BackupPolicy {
 
 export const defaultBackupPolicy = { keep: { copies: 28 }, restoreTest: true } satisfies BackupPolicy;
 
-/** Otherwise, the first backup after a long outage or a clock jump would delete all the others. */
+/**
+ * This many of the newest copies never expire by age. Otherwise, the first backup after a long outage or a clock jump
+ * would delete all the others.
+ */
 const KEPT_AT_ANY_AGE = 5;
 
 /** The ID of the Temporal schedule. The workflow ID of every backup starts with it and a slash. */
@@ -49,7 +52,7 @@ export interface BackupStatus extends Omit<BackupPolicy, 'keep' | 'extraRecipien
   latest: Reading<LatestBackups>;
   /** Present if backups are scheduled and the last one that was not skipped has failed. */
   failure?: { at: string; message: string; workflowId: string };
-  /** Present if that backup was stored instead, but could not delete the expired ones. */
+  /** Present if the last scheduled backup was stored, but the expired backups could not be deleted. */
   notDeleted?: { message: string; workflowId: string };
 }
 

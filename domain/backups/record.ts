@@ -89,7 +89,7 @@ export function isTested({ backup }: CopyRecord): boolean {
   return backup?.test.result === 'passed';
 }
 
-/** During a CA rotation, etcd trusts the old CA and the new one. */
+/** One common CA is enough, because etcd trusts both the old and the new CA during a rotation. */
 export function isSameCluster(one: readonly string[], other: readonly string[]): boolean {
   return one.some((authority) => other.includes(authority));
 }

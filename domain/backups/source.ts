@@ -8,7 +8,7 @@ export interface Candidate {
   memberId: string;
   status: MemberStatus;
   members: EtcdMember[];
-  /** What a backup may use without causing disk pressure. */
+  /** The disk space that a backup can use without causing disk pressure. */
   spareBytes: number;
   /** False on an arbiter, which lacks the other static pods. */
   hasApiServer: boolean;
@@ -20,15 +20,15 @@ export interface BackupSource extends Candidate {
   witness?: { node: string; clientUrl: string };
 }
 
-/** A snapshot is as large as the database, which can grow meanwhile. */
+/** A snapshot is as large as the database. The margin allows for the database growing in the meantime. */
 export function spaceForCopy(databaseBytes: number): number {
   return Math.ceil(databaseBytes * 1.1) + 64 * 1024 ** 2;
 }
 
 /**
- * The masters that can provide a backup, best first: followers, because a leader's disk latency delays every write,
- * then by free space. `unfit` has a reason for each of the others. `isPermanent`: every master refused in a way
- * that a retry cannot change.
+ * Returns the masters that can provide a backup, best first. Followers come first, because disk latency on the leader
+ * delays every write. Ties are sorted by free space. `unfit` gives a reason for each of the other masters.
+ * `isPermanent` is set if every master failed in a way that a retry cannot fix.
  */
 export function chooseSources(masters: { node: string; seen: Reading<Candidate> }[]): {
   sources: BackupSource[];

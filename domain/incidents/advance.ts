@@ -35,17 +35,17 @@ export interface IncidentStep {
 }
 
 const minuteMs = 60_000;
-/** How long a fault waits for the approval request of a recovery that is still planning. */
+/** How long the report of a fault is delayed while a recovery is planning, so that its approval request comes first. */
 const planningMs = 2 * minuteMs;
-/** A worker restart can fail one check, so a second one must fail too. */
+/** A worker restart can make one check fail, so the failure is confirmed by a second check after this delay. */
 const confirmMs = minuteMs / 2;
 const recheckMs = 5 * minuteMs;
-/** A schedule reports changes by itself, unless it was removed. */
+/** A schedule reports changes by itself. This infrequent recheck is needed only if the schedule was removed. */
 const scheduledRecheckMs = 60 * minuteMs;
 /** Without this limit, a cluster that was retired would be rechecked forever. */
 const abandonedMs = 7 * 24 * 60 * minuteMs;
 
-/** Applies the updates, and decides what to report and when to look again. */
+/** Applies the updates, and decides what to report and when to check again. */
 export function advanceIncident({
   state: before,
   updates,
@@ -55,38 +55,39 @@ export function advanceIncident({
   const state = migrate(structuredClone(before));
   state.resolved = state.resolved.filter(({ at }) => now < after(at, flappingMs));
   for (const update of updates) applyUpdate(state, update, now);
-  // By the time a worker returns, the check is too old to report.
+  // No worker responded. By the time one does, this check will be too old to report.
   if (!targets) delete state.check;
-  const isHeard = targets !== undefined && targets.length > 0;
+  const hasTargets = targets !== undefined && targets.length > 0;
   const notices = targets ? clear(state, now) : [];
-  if (isHeard) notices.push(...announce(state, now));
+  if (hasTargets) notices.push(...announce(state, now));
   const recheck = planRecheck(state, now, targets);
   const [since = ''] = state.faults
     .flatMap((fault) => (fault.goneSince || fault.isWarning ? [] : fault.since))
     .toSorted();
   const memo = {
-    // Without targets, every check is sent, so that a target that is added later hears of the fault.
-    fingerprint: state.check && isHeard ? fingerprintOf(state.check) : '',
+    // An empty fingerprint matches no check. Without notification targets, every check is therefore passed to the
+    // incident, so that a target that is added later is told about the fault.
+    fingerprint: state.check && hasTargets ? fingerprintOf(state.check) : '',
     since,
     resolved: state.resolved.map(({ alert }) => alert),
     open: state.alerts.map(({ key }) => key),
   };
   const wakeAt = nextWake(state, now);
-  return { state, memo, notices: isHeard ? notices : [], recheck, ...(wakeAt && { wakeAt }) };
+  return { state, memo, notices: hasTargets ? notices : [], recheck, ...(wakeAt && { wakeAt }) };
 }
 
 function clear(state: IncidentState, now: string): RunNotification[] {
   const { cluster, check } = state;
   const gone = state.faults.filter((fault) => check && fault.goneSince && clearsAt(fault) <= now);
   state.faults = state.faults.filter((fault) => !gone.includes(fault));
-  // A terminated run may have left something behind, although its fault is gone.
+  // A terminated run stays tracked even after its fault has cleared, because it may have left something behind.
   const isOver = (run: TrackedRun) =>
     run.notice?.run?.status !== 'terminated' && leftOpen(run, gone) && !leftOpen(run, state.faults);
   state.runs = state.runs.filter((run) => !isOver(run));
   state.resolved.push(
     ...gone.map((fault) => ({ alert: alertOf(cluster, fault), key: keyOf(fault), at: now })),
   );
-  // An open recovery reports the end of its own fault.
+  // If a recovery for the fault is still open, that recovery reports that the fault has cleared.
   return gone
     .filter(
       (fault) => fault.reported === 'directly' || (fault.reported === 'by-run' && !openRunFor(state, fault)),
@@ -98,12 +99,13 @@ function announce(state: IncidentState, now: string): RunNotification[] {
   if (state.check) trackFaults(state, state.check);
   for (const run of state.runs) noteProgress(state, run);
   assignAlerts(state, now);
-  // Only now, because a run hands its alert to the fault that remains.
+  // Finished runs are dropped only after the alerts are assigned, because a fault that remains takes over the alert of
+  // the run that tried to repair it.
   if (state.check) dropFinishedRuns(state, state.check);
   return [...sendAlerts(state, now), ...report(state, now)];
 }
 
-/** Tells chat and webhooks about the faults that no recovery has described. */
+/** Returns the chat and webhook notifications for the faults that no recovery has reported. */
 function report(state: IncidentState, now: string): RunNotification[] {
   const { cluster, check } = state;
   return state.faults.flatMap((fault) => {
@@ -123,7 +125,10 @@ function openRunFor({ runs, check }: IncidentState, fault: TrackedFault) {
   return runs.find((run) => !run.ended && run.id === check?.run?.id && isRepairedBy(run, fault));
 }
 
-/** Whether the run has ended, and was about one of these faults. */
+/**
+ * Whether the run has ended, and was meant to repair one of these faults, found no later than the first check after its
+ * end.
+ */
 function leftOpen(run: TrackedRun, faults: TrackedFault[]): boolean {
   return faults.some((fault) => isRepairedBy(run, fault) && fault.since <= (run.checkedAt ?? ''));
 }
@@ -169,7 +174,7 @@ function isOpen({ faults, runs, alerts }: IncidentState): boolean {
   return faults.length + runs.length + alerts.length > 0;
 }
 
-/** `goneSince` is when a check started, so it is in the past. */
+/** A fault that is not flapping clears at once: `goneSince` is the start time of a check, so it is in the past. */
 function clearsAt({ goneSince = '', flapping }: TrackedFault): string {
   return flapping ? after(goneSince, flappingMs) : goneSince;
 }

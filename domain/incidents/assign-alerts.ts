@@ -4,12 +4,17 @@ import { type CheckSummary, keyOf } from './check-summary.ts';
 import { after, type IncidentState, isAbout, type TrackedFault, type TrackedRun } from './incident.ts';
 import { continues, isChecked } from './updates.ts';
 
-/** How long a run's restarts can explain a fault. */
+/**
+ * A fault that is found while a run is making changes gets no alert for this long, because the run may be its cause.
+ */
 export const disruptionMs = 10 * 60_000;
-/** How long a waiting run's alert is delayed, for a check to find the fault that it is about. */
+/** The alert for a waiting run is delayed this long, so that a health check can first find the run's fault. */
 export const awaitCheckMs = 90_000;
 
-/** Gives each fault an alert, which it keeps until it clears. A run gets one only if no fault's alert covers it. */
+/**
+ * Assigns an alert to each fault, which keeps that alert until it clears. A run gets its own alert only if the alert of
+ * a fault does not already cover it.
+ */
 export function assignAlerts(state: IncidentState, now: string): void {
   const { check, cluster, faults, runs } = state;
   for (const fault of faults)
@@ -34,7 +39,10 @@ function isUncertain(
   return (target !== undefined && fault.node === target && isPaged) || now < after(fault.since, disruptionMs);
 }
 
-/** The same fault can change its code, be found on several nodes at once, or be reported by its run first. */
+/**
+ * Finds an alert that already reports this fault. The same fault can change its code, be found on several nodes at
+ * once, or be reported by its run before a check finds it.
+ */
 function existingAlert({ faults, runs }: IncidentState, fault: TrackedFault): string | undefined {
   if (fault.isWarning) return undefined;
   const isSame = (other: TrackedFault) =>
@@ -64,11 +72,11 @@ function assignToRun(state: IncidentState, run: TrackedRun, now: string): void {
 function covers(fault: TrackedFault, run: TrackedRun): boolean {
   if (!fault.alert) return false;
   if (fault.isWarning) return isAbout(run, fault) && !isStuck(run);
-  // A request is often refused because of another fault.
+  // A run is often refused because of a different fault, so the alert of any critical fault covers a refused run.
   return isAbout(run, fault) || run.notice?.run?.status === 'refused';
 }
 
-/** It has stopped between two changes, which is critical even if its fault is a warning or is gone. */
+/** Whether the run has stopped between two changes. That is critical even if its fault is a warning or has cleared. */
 function isStuck({ notice }: TrackedRun): boolean {
   if (!notice?.needsSomebody || notice.severity === 'warning') return false;
   return ['decision-needed', 'paused'].includes(notice.event) || notice.run?.status === 'terminated';

@@ -7,14 +7,14 @@ import { ifDefined } from '../if-defined.ts';
 import { plain } from '../pages/markdown.ts';
 import { chooseRunbook } from '../runbooks/choose-runbook.ts';
 
-/** A root cause that is critical or has a critical effect, unless it `isWarning`. */
+/** A root cause that is critical or has a critical effect. With `isWarning`, it is a warning that a runbook repairs. */
 export interface Fault {
   code: string;
   node?: string;
   headline: string;
   /** The runbook that repairs it. */
   runbook?: string;
-  /** It stands for all warnings that its runbook repairs. */
+  /** The entry represents all of the warnings that its runbook repairs. */
   isWarning?: true;
   details?: string[];
   /** The outage that it causes, such as "API down". Empty if there is none. */
@@ -76,7 +76,7 @@ function criticalCauses(findings: Finding[]): Finding[] {
   );
 }
 
-/** Whether nothing that the runbook repairs is critical or has a critical effect. */
+/** Whether none of the findings that the runbook repairs is critical or has a critical effect. */
 export function repairsOnlyWarnings(runbook: string, findings: Finding[]): boolean {
   const causes = criticalCauses(findings);
   return !findings.some(

@@ -7,7 +7,7 @@ export interface IncidentState {
   faults: TrackedFault[];
   /** Recoveries that have sent a notification, and are open or have left something to do. */
   runs: TrackedRun[];
-  /** What PagerDuty was told to open, and not yet to resolve. */
+  /** The alerts that were opened in PagerDuty and have not been resolved yet. */
   alerts: OpenAlert[];
   /** Recently cleared faults, with their keys. */
   resolved: { alert: string; key?: string; at: string }[];
@@ -22,15 +22,18 @@ export interface IncidentState {
 
 export interface TrackedFault extends Fault {
   since: string;
-  /** How chat and webhooks heard of it. `by-run`: from a recovery. `repaired`: that also announced its end. */
+  /**
+   * How the fault was reported to chat and webhooks. `by-run` means that a recovery reported it, and `repaired` means
+   * that the recovery has also reported its repair.
+   */
   reported?: 'directly' | 'by-run' | 'repaired';
   /** The key of its alert. */
   alert?: string;
-  /** The latest notification of a recovery for it. */
+  /** The latest notification from a recovery for this fault. */
   update?: RunNotification;
-  /** More than one check has found it. */
+  /** More than one check has found the fault. */
   confirmed?: true;
-  /** It came back soon after it had cleared. */
+  /** The fault returned soon after it had cleared. */
   flapping?: true;
   goneSince?: string;
 }
@@ -39,16 +42,16 @@ export interface TrackedRun {
   id: string;
   runbook: string;
   node?: string;
-  /** Its latest notification. 0.3.0 did not store it. */
+  /** The run's latest notification. Absent in state that was stored by release 0.3.0. */
   notice?: RunNotification;
   /** When the first notification about its current wait arrived. */
   waitingSince?: string;
-  /** The key of its own alert, if it needs a person and no fault's alert says so. */
+  /** The key of the run's own alert. It has one only if it needs a person and the alert of no fault covers it. */
   alert?: string;
-  /** A fault's alert has covered it. */
+  /** At some point, the alert of a fault covered this run. */
   hadFault?: true;
   ended?: true;
-  /** The first check after its end. The run has said nothing about a fault that is found later. */
+  /** The time of the first check after the run ended. The run's notifications do not apply to faults found later. */
   checkedAt?: string;
 }
 
@@ -65,7 +68,7 @@ export type IncidentUpdate = { check: CheckSummary } | { notice: RunNotification
 
 /** What other workflows and activities read from the workflow's description, which needs no worker. */
 export interface IncidentMemo {
-  /** A check with this fingerprint need not be sent. */
+  /** A check with this fingerprint has nothing new, so it does not need to be sent to the workflow. */
   fingerprint: string;
   /** When the oldest fault that is still present was first found. Empty if there is none. */
   since: string;

@@ -1,13 +1,16 @@
 import { alertOf } from '../notifications/faults.ts';
 import type { IncidentState, TrackedRun } from './incident.ts';
 
-/** As 0.3.0 stored it: a fault with a recovery had no alert, and each wait of a run had one. */
+/**
+ * The state as release 0.3.0 stored it. There, a fault with a recovery had no alert of its own, and a run opened an
+ * alert each time it waited for a person.
+ */
 export interface Format3State extends Omit<IncidentState, 'alerts' | 'runs'> {
   runs: (TrackedRun & { alerts: string[] })[];
   toResolve: string[];
 }
 
-/** The open alerts keep their keys, so that an upgrade neither pages again nor leaves one behind. */
+/** Open alerts keep their keys, so that an upgrade neither pages anyone again nor leaves an alert unresolved. */
 export function migrate(stored: IncidentState | Format3State): IncidentState {
   if ('alerts' in stored) return stored;
   const { toResolve, runs, ...state } = stored;

@@ -3,10 +3,12 @@ import { firstAlertOf, notificationId, type RunNotification } from '../notificat
 import { keyOf } from './check-summary.ts';
 import { after, type IncidentState, type OpenAlert, type TrackedFault, type TrackedRun } from './incident.ts';
 
-/** A repeated trigger pages nobody, unless the alert was lost or was resolved by hand. */
+/**
+ * Critical alerts are sent again at this interval. That pages nobody, unless the alert was lost or resolved manually.
+ */
 const repeatMs = 60 * 60_000;
 
-/** Without `content`, the alert stays as it is. */
+/** An alert that should be open. Without `content`, it is not updated. */
 type Wanted = OpenAlert & { content?: RunNotification };
 
 /** Returns the notifications that make PagerDuty's alerts match the state, and records them as sent. */
@@ -33,7 +35,10 @@ function isDue({ version, sentAt }: OpenAlert, alert: OpenAlert, now: string): b
   return alert.severity === 'critical' && now >= after(sentAt, repeatMs);
 }
 
-/** It joins a trigger for the same targets, so that an alert's successor is open before that is resolved. */
+/**
+ * Resolves an alert. If another notification goes to the same targets, the resolution is added to it, so that a
+ * replacement alert is opened before the old one is resolved.
+ */
 function addResolution(
   notices: RunNotification[],
   state: IncidentState,
@@ -69,7 +74,7 @@ function alertsOfFaults({ cluster, faults, check }: IncidentState, now: string):
   return [...Map.groupBy(faults, ({ alert }) => alert)].flatMap(([key, group]) => {
     if (key === undefined) return [];
     const severity = group.every(({ isWarning }) => isWarning) ? 'warning' : 'critical';
-    // After a run has ended, the next check decides between an update and the resolution.
+    // After a run has ended, the alert is left unchanged until the next check shows whether to update or resolve it.
     const present = check ? group.filter(({ goneSince }) => !goneSince) : [];
     const fault = present.findLast(({ update }) => update) ?? present.at(-1);
     if (!fault) return { key, severity };
@@ -79,7 +84,7 @@ function alertsOfFaults({ cluster, faults, check }: IncidentState, now: string):
   });
 }
 
-/** The summary always names the fault. What a run has to say comes first in the details. */
+/** The summary always names the fault. The latest notification of a run comes first in the details. */
 function contentOf(
   cluster: string,
   fault: TrackedFault,
@@ -101,7 +106,8 @@ function alertsOfRun({ alert, notice, waitingSince }: TrackedRun): Wanted[] {
     ...(notice?.needsSomebody && { version: notice.id, content: notice }),
   };
   const wanted: Wanted[] = alert === undefined ? [] : [{ key: alert, ...common }];
-  // An acknowledged alert pages nobody, so each further wait has its own for the targets that ask for it.
+  // Updating an acknowledged alert pages nobody. Each later wait therefore opens a separate alert, which is sent only
+  // to the targets that have `escalations` set.
   if (notice?.run?.attended && waitingSince)
     wanted.push({ key: `${firstAlertOf(notice)}/escalation/${waitingSince}`, escalation: true, ...common });
   return wanted;

@@ -38,7 +38,7 @@ function applyCheck(state: IncidentState, check: CheckSummary, now: string): voi
   for (const run of state.runs) if (run.ended) run.checkedAt ??= check.at;
 }
 
-/** Forgets the runs that the check shows to be over. */
+/** Stops tracking the runs that, according to the check, need no further attention. */
 export function dropFinishedRuns(state: IncidentState, check: CheckSummary): void {
   state.runs = state.runs.filter((run) => !(run.ended ? isSettled(run, check) : hasVanished(run, check)));
 }
@@ -72,7 +72,10 @@ function isSettled({ runbook, notice }: TrackedRun, { critical, runbooks, missin
   return !missing && critical.length === 0 && !runbooks.some((one) => [runbook, 'Cleanup'].includes(one));
 }
 
-/** The run is over and has not said so. Only a recheck decides that, because the message may still be on its way. */
+/**
+ * Whether the run has ended without sending a notification. Only a recheck can establish that, because the notification
+ * may still be in transit during an earlier check.
+ */
 function hasVanished({ id, notice }: TrackedRun, { source, run, at }: CheckSummary): boolean {
   return source === 'recheck' && run?.id !== id && at >= (notice?.at ?? '');
 }
@@ -103,7 +106,7 @@ function isOutdated({ id, at, event }: RunNotification, { ended, notice: last }:
   return last !== undefined && (at < last.at || (at === last.at && event === 'alerts-resolved'));
 }
 
-/** In earlier releases, a run opened its alerts by itself. */
+/** In earlier releases, a run opened its own alerts. The incident takes them over, so that they are resolved. */
 function adoptAlert({ alerts }: IncidentState, run: TrackedRun, notice: RunNotification): void {
   const key = notice.run?.ownAlert ? firstAlertOf(notice) : notice.alerts?.trigger;
   if (key === undefined || alerts.some((alert) => alert.key === key)) return;
@@ -111,7 +114,7 @@ function adoptAlert({ alerts }: IncidentState, run: TrackedRun, notice: RunNotif
   run.alert ??= key;
 }
 
-/** Keeps the run's latest notification with its faults, whose alerts outlive the run. */
+/** Stores the run's latest notification on its faults, because their alerts can stay open after the run has ended. */
 export function noteProgress({ faults }: IncidentState, run: TrackedRun): void {
   const { notice, checkedAt } = run;
   for (const fault of faults) {
@@ -121,14 +124,14 @@ export function noteProgress({ faults }: IncidentState, run: TrackedRun): void {
   }
 }
 
-/** Whether a check has seen the cluster as the run has left it. */
+/** Whether a check has observed the cluster after the run ended, or while the run was not changing anything. */
 export function isChecked({ check }: IncidentState, { id, checkedAt }: TrackedRun): boolean {
   return checkedAt !== undefined || (check?.run?.id === id && !check.run.changing);
 }
 
 function applyEnd(state: IncidentState, run: TrackedRun, notice: RunNotification): void {
   const isRepaired = ['healed', 'owed', 'resolved'].includes(notice.run?.status ?? '');
-  // A plan can expire every few hours for weeks, and only the latest matters.
+  // A plan can expire every few hours for weeks, so earlier runs for the same repair are dropped.
   state.runs = state.runs.filter(
     (earlier) => !(earlier.ended && isRepairedBy(run, earlier) && (isRepaired || !earlier.alert)),
   );

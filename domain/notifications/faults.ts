@@ -10,12 +10,13 @@ import { afterColon, formatUtc, truncate } from './text.ts';
 
 export function faultFound(cluster: string, fault: TrackedFault, at: string): RunNotification {
   const outage = fault.outage ? ` (${fault.outage})` : '';
+  const kind = fault.isWarning ? 'warning' : 'critical fault';
   const hold = formatDuration(flappingMs, { pad: false });
   const flapping = `This fault cleared and came back. It is reported as cleared once it has been absent for ${hold}.`;
   return {
     ...about(cluster, fault, 'finding', at),
     ...truncate({
-      sentence: `${cluster} has a ${fault.isWarning ? 'warning' : 'critical fault'}: ${afterColon(fault.headline)}${outage}.`,
+      sentence: `${cluster} has a ${kind}: ${afterColon(fault.headline)}${outage}.`,
       details: [...(fault.details ?? []), fault.flapping ? flapping : ''],
       command: `cpr diagnose ${shellWord(cluster)}`,
       needsSomebody: true,

@@ -60,9 +60,9 @@ export interface NotifiedRun {
   firstRun: string;
   /** The outcome, once the run has ended. */
   status?: OutcomeStatus;
-  /** Somebody has approved its plan, and has probably acknowledged the alert. */
+  /** A person has already approved the run's plan, and has probably acknowledged the alert. */
   attended?: true;
-  /** It opened an alert by itself, under an earlier release. */
+  /** The run started under an earlier release and opened its own alert. */
   ownAlert?: true;
 }
 
@@ -95,7 +95,7 @@ export function notificationIdPrefix(cluster: string): string {
   return `notification/${cluster}/`;
 }
 
-/** The key of a run's alert in earlier releases, and the prefix of its keys now. */
+/** The prefix of the keys of a run's alerts. Earlier releases used it as the whole key. */
 export function firstAlertOf({ cluster, run, id }: RunNotification): string {
   return `cpr/${cluster}/${run?.firstRun ?? id}`;
 }

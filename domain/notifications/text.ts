@@ -24,7 +24,7 @@ interface EventDetails {
   at: string;
   /** The current execution, used for the link. */
   runId: string;
-  /** The finding, if it is only a warning. It says how much time is left, which a plan does not. */
+  /** The finding, if it is only a warning. Unlike the plan, it says how much time is left. */
   warning?: string | undefined;
 }
 
@@ -112,7 +112,8 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
   const missing = gate ? missingApprovals(gate) : 1;
   const { problem, plan: planned, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
   const approvers = (gate ? effectiveResponses(gate) : []).map(({ by }) => plain(by, 80));
-  const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${approvalsText(missing, approvers.length > 0)}`;
+  const waitingText = reminder ? 'is still waiting' : 'is waiting';
+  const wait = `${cluster} ${waitingText} for ${approvalsText(missing, approvers.length > 0)}`;
   return {
     sentence: `${wait}: ${afterColon(problem)}`,
     details: [
@@ -136,8 +137,9 @@ function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
   const { cluster, plan, blocked } = state;
   const { stepId = '', error = '', errorType = '', advice = '' } = blocked ?? {};
   const step = (plan && summaryOf(plan).steps[stepId]) ?? stepId;
+  const waitingText = reminder ? 'is still waiting' : 'is waiting';
   return {
-    sentence: `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for a decision: the recovery failed at step “${step}”.`,
+    sentence: `${cluster} ${waitingText} for a decision: the recovery failed at step “${step}”.`,
     details: [`${error} (${errorType})`, advice.replaceAll('`', '')],
     command: statusCommand(state),
     needsSomebody: true,
@@ -185,13 +187,13 @@ function ended(state: RunState): NotificationText {
   };
 }
 
-/** Declining a plan does not end the outage. */
+/** A rejection or an abort does not end the outage, so the notification repeats the problem. */
 function unrepaired({ plan }: RunState, status: OutcomeStatus): string {
   const isDeclined = status === 'rejected' || status === 'aborted';
   return isDeclined && plan ? `The repair was not completed: ${afterColon(summaryOf(plan).problem)}` : '';
 }
 
-/** A terminated run's readers did not necessarily see it start, so they also learn who approved it. */
+/** Readers may not have seen a terminated run start, so its notification also says who approved it. */
 function workOf(state: RunState, status: OutcomeStatus): string[] {
   const isCutOff = status === 'terminated' && mayHaveMadeChanges(state);
   const done = (status === 'healed' || isCutOff) && doneOf(state);
@@ -199,7 +201,10 @@ function workOf(state: RunState, status: OutcomeStatus): string[] {
   return [approved ? `Approved by ${approved}` : '', done ? `Done: ${done}` : ''];
 }
 
-/** The fault remains and no person chose to end the run that way, or the run was cut off between changes. */
+/**
+ * Whether the fault remains although no person chose that outcome, or the run was terminated after it may have made
+ * changes.
+ */
 function isUnresolved(state: RunState, { status, reason }: Outcome): boolean {
   const { runbook } = state;
   if (status === 'terminated') return mayHaveMadeChanges(state);

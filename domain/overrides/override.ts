@@ -55,7 +55,10 @@ export interface Override {
   deadline: string;
 }
 
-/** No longer than a user would watch the run: the guard must not still be disabled at the next failure. */
+/**
+ * The limit is about as long as a user would watch the run, so that the quorum guard is not still disabled when the
+ * next failure occurs.
+ */
 export const maxOverrideMs = 60 * 60_000;
 
 /** One override per cluster at a time: Temporal does not start a second workflow with the same ID. */

@@ -17,7 +17,10 @@ export function plain(text: string, length = 400): string {
   return line.length > length ? `${line.slice(0, length - 1).toWellFormed()}…` : line;
 }
 
-/** A constant, because the workflow bundler expands this literal to a 27 kB `RegExp()` call, which is slow to repeat. */
+/**
+ * This is a constant because the workflow bundler expands the literal to a 27 kB `RegExp()` call, which is too slow to
+ * evaluate repeatedly.
+ */
 const underscoreOutsideWord = /(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu;
 
 /** Like `plain`, and also escapes Markdown syntax. Safe in tables, lists and paragraphs. */

@@ -36,6 +36,7 @@ export function commandOf({
   if (replace && node !== undefined && !isRecorded) return replaceCommand(cluster, node, replace);
   const builtIn = runbookNamed(runbook);
   if (builtIn && !builtIn.definition) return `cpr ${builtIn.command} ${cluster}`;
-  // No diagnosis selects the runbook or the node again.
-  return `cpr recover ${cluster} --runbook ${runbook}${node === undefined ? '' : ` --node ${node}`}`;
+  // A diagnosis would not select this runbook or node again, so the command names both.
+  const nodeOption = node === undefined ? '' : ` --node ${node}`;
+  return `cpr recover ${cluster} --runbook ${runbook}${nodeOption}`;
 }

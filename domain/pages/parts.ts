@@ -55,6 +55,7 @@ export function refusedMessages(state: Pick<RunState, 'refused' | 'refusedCount'
   const rows = state.refused
     .slice(-5)
     .map(({ at, what, by, why }) => [clock(at), safe(what, 40), safe(by, 80), safe(why, 300)]);
-  const head = `### ${state.refusedCount} ${state.refusedCount === 1 ? 'message was' : 'messages were'} refused`;
+  const messagesWere = state.refusedCount === 1 ? 'message was' : 'messages were';
+  const head = `### ${state.refusedCount} ${messagesWere} refused`;
   return paragraphs(head, table(['UTC', 'message', 'by', 'reason'], rows));
 }

@@ -45,7 +45,7 @@ function statusOf({ outcome, phase, paused, actedBefore }: RunState): string {
   return `**${phases[phase]}**; ${before}`;
 }
 
-/** Short, because a phone shows three words of it on a line. */
+/** The headline is short, because a phone fits only about three of its words on a line. */
 function headline(state: RunState): string {
   return `## ${safe(state.cluster, 80)}: ${statusOf(state)}`;
 }
@@ -135,7 +135,7 @@ function plan(state: RunState): string {
   );
 }
 
-/** Apart from the plan, because the hashes can take half of the size limit. */
+/** The scripts have their own section, because their hashes can take up half of the size limit. */
 function scripts(state: RunState): string {
   const listed = state.plan ? scriptList(state.plan) : '';
   return listed && paragraphs('### Scripts', listed);

@@ -47,7 +47,7 @@ export function isDangerous({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): bo
   return risk !== 'reversible' || undo === undefined;
 }
 
-/** The only other break-glass action, an etcd restore, has no rollback. */
+/** The only other break-glass action is an etcd restore, which has no rollback, so a rollback identifies this one. */
 export function grantsTemporaryAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
   return risk === 'break-glass' && undo !== undefined;
 }

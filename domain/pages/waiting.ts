@@ -21,9 +21,11 @@ function pendingInput(state: RunState): string {
 
 function paused({ paused: pause, cluster }: RunState): string {
   if (!pause) return '';
+  const resumeCommand = code(`cpr resume ${shellWord(cluster)} --reason '…'`);
+  const pauseWorkflow = code(`brake/${cluster}`);
   const howToResume = pause.assumed
     ? 'The run continues automatically once cpr confirms that recoveries are not paused.'
-    : `To resume, see the workflow ${code(`brake/${cluster}`)} or run ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
+    : `To resume, see the workflow ${pauseWorkflow} or run ${resumeCommand}.`;
   return paragraphs(
     '### Recoveries are paused',
     `${withPeriod(pausedText(pause))} No new change starts until recoveries are resumed. ${howToResume}`,
@@ -35,7 +37,7 @@ export function menuFor(message: string): string {
   return `**More Actions → Send an Update → ${message}**`;
 }
 
-/** The Web UI reads the details once. */
+/** The Web UI loads the details only once. */
 export const reloadHint = 'Reload this page afterward: it does not update by itself.';
 
 export function jsonBlock(json: string): string {
@@ -45,25 +47,29 @@ export function jsonBlock(json: string): string {
 function approvalSection({ cluster, actedBefore }: RunState, open: ApprovalRequest): string {
   const { id, deadline, votesNeeded, votes } = open;
   const missing = missingApprovals(open);
-  const requirement = `The plan needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.'}`;
+  const approvals = missing === 1 ? 'approval' : 'approvals';
+  const consequence = actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.';
+  const requirement = `The plan needs ${missing} more ${approvals} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${consequence}`;
   const ways = open.mode === 'signed' ? signedInstructions(cluster, open) : openInstructions(cluster, open);
   const given = votes.length > 0 && responsesTable(votes.slice(-6));
   return paragraphs(...ways, requirement, given);
 }
 
 function openInstructions(cluster: string, open: ApprovalRequest): string[] {
+  const command = code(`cpr approve ${shellWord(cluster)}`);
   return [
     `To approve the plan below, paste this into ${menuFor('vote')} and replace each \`<…>\`:`,
     jsonBlock(approvalPayload(open)),
-    `${reloadHint} The decision can also be \`reject\` or \`withdraw\`. In a terminal, run ${code(`cpr approve ${shellWord(cluster)}`)}.`,
+    `${reloadHint} The decision can also be \`reject\` or \`withdraw\`. In a terminal, run ${command}.`,
   ];
 }
 
 function signedInstructions(cluster: string, open: ApprovalRequest): string[] {
   const approve = `cpr approve ${shellWord(cluster)}`;
+  const printCommand = code(`${approve} --print --from -`);
   return [
     `Approvals must be signed. Use the approval page if your notification links to one, or run ${code(approve)}.`,
-    `If the machine with your key cannot reach Temporal, run ${code(`${approve} --print --from -`)} there and give it this JSON. Paste its output into ${menuFor('vote')}.`,
+    `If the machine with your key cannot reach Temporal, run ${printCommand} there and give it this JSON. Paste its output into ${menuFor('vote')}.`,
     jsonBlock(approvalPayload(open)),
     `${reloadHint} \`cpr reject\` and \`cpr withdraw\` work the same way.`,
   ];

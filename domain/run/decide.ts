@@ -46,7 +46,8 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   const decision =
     checkInstallation(runbook, input) ??
     unlessProgramMissing(runbook, observation, runPreflight(runbook, input) ?? runbook.decide(input));
-  // The runbook's own refusal says more: that nothing is broken, or that another runbook is needed.
+  // The runbook's own refusal takes precedence over the checks below, because it is more informative: for example, that
+  // nothing is broken, or that another runbook is needed.
   if (decision.kind === 'refuse')
     return observation.masters.length === 1 ? forSingleMaster(runbook, decision) : decision;
   const upgrading = checkUpgrade(runbook, input);
@@ -61,7 +62,10 @@ export function decideRunbook<P extends Plan, Input extends AnyDecisionInput>(
   return { ...decision, plan, digest: digestOf(plan) };
 }
 
-/** Keeps the name of the runbook's own refusal, which scripts test, unless it says that nothing is broken. */
+/**
+ * Refuses a request whose cause no runbook repairs. The reason of the runbook's own refusal is kept, because users'
+ * scripts depend on it, unless it says that nothing is broken.
+ */
 export function refuseUnrepairable(
   { healthyRefusal }: Runbook,
   own: Verdict,
@@ -102,8 +106,8 @@ function checkInstallation(
 }
 
 /**
- * A plan needs the programs on the masters that it changes. Any other verdict may only reflect what could not be read
- * without them, so it is replaced too.
+ * Refuses if a master that the plan changes lacks a required program. A refusal or a wait is replaced too, unless it
+ * says that nothing is broken, because it may only reflect what could not be read without the program.
  */
 function unlessProgramMissing<P extends Plan>(
   { name, healthyRefusal, installation: rules }: Runbook,
@@ -155,7 +159,7 @@ function checkScriptHashes(runbook: Runbook, { steps, pins: { scripts, runId } }
   ]);
 }
 
-/** A plan must not rest on default paths for a master that it changes. */
+/** If a master's manifests cannot be read, a plan that changes that master would have to assume the default paths. */
 function checkManifests(
   runbook: Runbook,
   plan: Plan,

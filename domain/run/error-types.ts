@@ -54,7 +54,7 @@ export const activityErrorTypes = {
   StorageUnavailable: { retryable: true },
   /** The credentials or permissions are wrong, or the bucket does not exist. */
   StorageRefused: { retryable: false },
-  /** A health check was turned away before it observed anything. Its workflow asks again later. */
+  /** A busy worker rejected a health check before it observed anything. The workflow retries it later. */
   WorkerBusy: { retryable: false },
   /** The worker no longer has the approved version of a custom runbook. */
   RunbookChanged: { retryable: false },

@@ -4,8 +4,9 @@ import { platformOf } from '../platform/index.ts';
 import { listOf } from '../text.ts';
 
 /**
- * The faults that a kubelet's repair leaves in place. Their own runbooks need a working kubelet, so it must not wait for
- * them. They are plan parameters: a master that fails after the approval still stops the run.
+ * The faults that the repair of a kubelet leaves in place. The runbooks for those faults need a working kubelet, so the
+ * repair must not wait for them. They are recorded in the plan parameters, so that a master that fails after the
+ * approval still stops the run.
  */
 export interface PriorFaults {
   /** The node's etcd member had already failed. */
@@ -22,7 +23,8 @@ export function priorFaultsOf(target: MasterObservation | undefined, observation
   const isFull = masters.some(({ member }) =>
     valueOf(member?.alarms)?.some(({ type }) => type === 'NOSPACE'),
   );
-  // A member that serves nothing cannot cost the quorum, whatever the state of the others.
+  // If the API and the target's member are already down, the repair cannot break quorum, whatever the state of the
+  // other members.
   const isOutage = !api.known && hasFailedMember(target);
   const failedMasters = masters
     .filter((other) => other.name !== target.name && (isOutage || hasFailedMember(other)))
@@ -47,18 +49,18 @@ function hasFailedMember({ etcd }: MasterObservation): boolean {
   return etcd.known && !etcd.value.healthy;
 }
 
-/** What approvers must know. */
+/** Describes the prior faults for approvers. */
 export function priorFaultRisks(node: string, { failedMasters, cannotReport }: PriorFaults): string[] {
-  return [
-    ...(cannotReport
-      ? [`Another fault keeps ${node} from reporting to the API, and needs its own repair after this one.`]
-      : []),
-    ...(failedMasters
-      ? [
-          `etcd on ${listOf(failedMasters)} is not healthy. If this kubelet was upgraded since its pods started, it may restart etcd on ${node} too.`,
-        ]
-      : []),
-  ];
+  const risks: string[] = [];
+  if (cannotReport)
+    risks.push(
+      `Another fault keeps ${node} from reporting to the API, and needs its own repair after this one.`,
+    );
+  if (failedMasters)
+    risks.push(
+      `etcd on ${listOf(failedMasters)} is not healthy. If this kubelet was upgraded since its pods started, it may restart etcd on ${node} too.`,
+    );
+  return risks;
 }
 
 export function verificationTitle({ cannotReport }: PriorFaults): string {

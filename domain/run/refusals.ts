@@ -9,8 +9,9 @@ export interface Refusal {
   /** Replaces `nextStep` if the inventory has one master. */
   onSingleMaster?: string;
   /**
-   * The condition may be transient, so the run checks up to three times before it ends: `always`, only once the fault
-   * `was-seen`, or only once a plan `was-shown` and may have been approved.
+   * Set if the condition may be transient, so that the run observes up to three times before it ends. `always` applies
+   * in every case, `was-seen` only after the run has observed the fault, and `was-shown` only after a plan was shown
+   * and may have been approved.
    */
   reobserve?: 'always' | 'was-seen' | 'was-shown';
 }

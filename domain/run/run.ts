@@ -198,7 +198,7 @@ export interface RequiredFollowUp {
   what: string;
   /** `workflow follow-up/prod-eu-1/master-1`. */
   keptBy: string;
-  /** It is another run of the same runbook, and the outcome's advice has the command for it. */
+  /** The follow-up is another run of the same runbook. The outcome's advice includes the command for it. */
   isNextRun?: true;
 }
 

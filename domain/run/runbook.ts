@@ -33,18 +33,18 @@ export interface Runbook<P extends Plan = Plan, Input extends AnyDecisionInput =
   decide: (input: Input) => Decision<P>;
   /** In the order of the operating procedure. */
   steps: readonly StepDescription[];
-  /** What the engine plans from, if the runbook has no decision of its own. */
+  /** The definition from which the engine builds the plan. Set only for scripted runbooks. */
   definition?: ScriptedDefinition;
   /** Advice for resolving any failed step, by error type. */
   advice?: Record<string, string>;
   summary(plan: P): Omit<PlanSummary, 'steps'>;
   /** `kept`: what the run leaves behind, one sentence each. */
   achieved(plan: P, kept: readonly string[]): PlanResult;
-  /** The runbook's own words about an abort. */
+  /** Runbook-specific text about aborts. */
   abort?: {
     /** What to check after everything was rolled back. */
     afterRollback: string;
-    /** Why it is refused after the point of no return. */
+    /** Why an abort is refused after the point of no return. */
     refusal: (target: string) => string;
   };
   /** Describes how the parameters of two plans differ. */
@@ -68,7 +68,9 @@ export interface InstallationRules<Input> {
   ignoresManifests?: true;
   /** The runbook also works if a master has no jq or crictl. */
   ignoresMissingPrograms?: true;
-  /** Whether an unfinished upgrade rules out this plan. Never for a repair without which no upgrade could go on. */
+  /**
+   * Whether an unfinished upgrade rules out this plan. Must be false if the upgrade cannot continue without the repair.
+   */
   yieldsToUpgrade?: (input: Input) => boolean;
 }
 
@@ -76,7 +78,10 @@ export interface InstallationRules<Input> {
 export interface ProposalRules<Input = object> {
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
   healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => Input;
-  /** Whether a cause without a remedy is in this runbook's area, so that its closer inspection should decide. */
+  /**
+   * Whether a cause that has no remedy belongs to this runbook, so that the runbook's detailed observation should
+   * decide.
+   */
   explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
   blockedBy?: readonly string[];

@@ -89,10 +89,13 @@ export function pinScripts(hashes: Record<string, string>, names: readonly strin
   return Object.fromEntries(names.map((name) => [name, hashes[name] ?? '']));
 }
 
-/** Read-only. A step that waits runs a diagnosis, to find a fault that makes the wait futile. */
+/** These scripts are read-only. A step that waits uses them to detect a fault that would keep the wait from ending. */
 const diagnosisScripts: NodeScriptName[] = ['observe-kubelet.sh', 'observe-host.sh', 'observe-etcd.sh'];
 
-/** During an upgrade, the hashes can be from a worker that lacks some scripts. Only planned steps require theirs. */
+/**
+ * During an upgrade of cpr, the hashes can come from a worker that lacks some scripts. Those scripts are left out here,
+ * because only the steps in the plan need a hash.
+ */
 export function pinStepScripts(
   hashes: Record<string, string>,
   steps: readonly StepDescription[],

@@ -50,5 +50,7 @@ export function runbookOf(plan: Plan): Runbook | undefined {
 /** The runbooks that `cpr recover` chooses from. */
 export const recoveries = runbooks.filter(({ command }) => command === 'recover');
 
-/** Records a request that no runbook can serve. Scripts rely on its name and its refusals. */
+/**
+ * The runbook whose run records a request that no runbook can serve. Users' scripts rely on its name and its refusals.
+ */
 export const defaultRecovery: Runbook = kubeletAuthRecovery;

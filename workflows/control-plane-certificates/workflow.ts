@@ -23,7 +23,7 @@ const recoveryTimeMs = 4 * 60_000;
 /** The steps in order. */
 export function renewCertificates({ cluster, pins }: RenewalPlan): Procedure<RenewalStepId> {
   const approved = { cluster, pins };
-  /** The masters whose restart has finished, so not those that a user skipped. */
+  /** The masters whose restart has finished. Masters whose step was skipped are not included. */
   const restarted = new Set<string>();
 
   return {

@@ -24,7 +24,7 @@ export function sendNotification(run: Run, event: NotificationEvent, reminder = 
   if (names.length > 0) send(run, event, reminder, { names });
 }
 
-/** Tells the incident that the run no longer needs a person. */
+/** Tells the `Incident` workflow that the run is no longer waiting for a person. */
 export function notifyWaitOver(run: Run): void {
   if (run.notifications.isWaiting && patched('resolve-after-wait')) sendNotification(run, 'alerts-resolved');
 }

@@ -64,7 +64,7 @@ export interface StepOptions extends Pick<
   note?: string;
 }
 
-/** For a wait that has already lasted an hour. A killed worker is then noticed after minutes instead of seconds. */
+/** For a wait that has already lasted an hour. It then takes minutes instead of seconds to detect a killed worker. */
 export const slowHeartbeats: StepOptions = { heartbeatTimeout: '3m' };
 
 /** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */

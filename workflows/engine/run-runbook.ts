@@ -61,10 +61,11 @@ export async function runRunbook<P extends Plan>(
 
 async function recover(recovery: Recovery, run: Run): Promise<Ending> {
   const { request } = run;
+  const reason = request.reason === undefined ? '' : `: ${request.reason}`;
   enterPhase(
     run,
     'observing',
-    `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
+    `${request.requester} requested recovery of ${request.node ?? request.cluster}${reason}`,
   );
 
   let evaluation = await evaluate(recovery, run);

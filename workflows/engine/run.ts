@@ -51,7 +51,7 @@ export interface Run {
   votes: RecordedResponse[];
   verifications: Verifications;
   notifications: NotificationTracker;
-  /** Its `TerminationWatch` has been started. */
+  /** The run's `TerminationWatch` has been started. */
   isWatched?: true;
   /** The randomness seed at the last check. A different seed indicates a reset. */
   seed: string;
@@ -79,13 +79,13 @@ export interface Withdrawal {
 /** Tracks the notifications that a run has started. */
 export interface NotificationTracker {
   isAny: boolean;
-  /** Not yet accepted by Temporal. */
+  /** The number of notifications whose start Temporal has not confirmed yet. */
   starting: number;
-  /** The latest one asked for a person. */
+  /** The latest notification asked a person to act. */
   isWaiting?: boolean;
-  /** A step has failed, so the run is critical whatever it repairs. */
+  /** A step has failed, so notifications are critical even if the run repairs only a warning. */
   hasFailed?: true;
-  /** It opened an alert under an earlier release, and has not yet handed that to the incident. */
+  /** The run opened an alert under an earlier release, and the `Incident` workflow has not taken it over yet. */
   hasOwnAlert?: boolean;
 }
 

@@ -16,7 +16,7 @@ import { withOverride } from '../steps/override.ts';
 
 /** Each round takes a minute. A learner with an 8 GB database needs several. */
 const maxRounds = 25;
-/** Counted from the operator's first activity. */
+/** A revision is requested after this many rounds, counted from when the operator becomes active. */
 const roundsBeforeRevision = 8;
 /** Maximum duration of the temporary override. */
 const holdMs = 5 * 60_000;
@@ -42,7 +42,7 @@ export async function addMembersInTurn(
   return allJoined(nodes);
 }
 
-/** `joins` outlives a retry of the step, because a run requests a revision only once. */
+/** `joins` is kept across retries of the step, so that a run requests a revision only once. */
 export async function joinThroughOperator(
   step: StepContext,
   approved: QuorumActivityInput,
@@ -83,7 +83,10 @@ function needsRevision({ state }: NonNullable<Admission['turn']>, rounds: number
   return state === 'no-manifest' || (state === 'not-added' && rounds >= roundsBeforeRevision);
 }
 
-/** With fewer than three members, the quorum guard is or will soon be on. Its status may date from the snapshot. */
+/**
+ * Always sets the override, because with fewer than three members the quorum guard is active or soon will be. The
+ * guard's reported status cannot be trusted, because it may come from the snapshot.
+ */
 export async function forceRevision(
   step: StepContext,
   { cluster, pins }: QuorumActivityInput,

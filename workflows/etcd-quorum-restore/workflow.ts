@@ -89,7 +89,7 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
 
     restore: {
       run: async (step) => ({ ...(await startEtcd(step)), lost: [lossText(pins), ...lostChanges] }),
-      // The old data was moved back outside this run.
+      // A failed precondition can mean that the old data was moved back outside this run, so a retry fences again.
       retryFrom: { from: ['fence'], after: ['PreconditionFailed'] },
     },
 
@@ -98,13 +98,14 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
 
     api: { run: (step) => step.activities.bringApiBack({ ...approved, timeoutMs: 10 * 60_000 }, upTo(13)) },
 
-    // The first is for OpenShift, and the second for kubeadm.
+    // `join` is used on OpenShift, and `add-members` on kubeadm.
     join: { run: (step) => joinThroughOperator(step, approved, joins) },
     'add-members': { run: (step) => addMembersInTurn(step, approved) },
 
     'verify-serving': {
       async run(step) {
-        // If the next step runs, the soak time belongs there, because the operator is still restarting members now.
+        // If the `verify` step follows, it applies the soak time instead, because the operator is still restarting
+        // members at this point.
         const soakMs = verifiesMembers(pins) ? 0 : step.soakMs;
         const timeoutMs = 15 * 60_000 + soakMs;
         const { proofs } = await step.activities.proveQuorumServes(

@@ -25,7 +25,7 @@ export interface Memory {
   waitsFor?: string;
 }
 
-/** A fault counts only if every observation shows it, so one that does not resets the timer. */
+/** A fault counts only if consecutive observations show it. An observation without the fault resets the timer. */
 export async function observeEtcd(
   run: Run,
   memory: Memory,
@@ -56,7 +56,7 @@ export async function readMemberState(
 export function buildDecisionInput(run: Run, observation: EtcdObservation, memory: Memory): EtcdDecision {
   const { request, runId } = run;
   const { scripts = {}, policy = defaultEtcdPolicy } = memory;
-  // The owner as an override records it. An override held by this run does not block the run.
+  // This identifies the run in the same form as an override's owner, so that the run's own override does not block it.
   const owner = { workflow: workflowInfo().workflowId, run: workflowInfo().runId };
   return { observation, request, policy, runId, scripts, owner, now: now() };
 }

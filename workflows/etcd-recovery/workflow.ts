@@ -37,7 +37,7 @@ export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
 const moveData: StepOptions = { startToCloseTimeout: '7m' };
 /** Covers the change and confirming it with every survivor. */
 const changeMember: StepOptions = { startToCloseTimeout: '4m' };
-/** These fail if no worker starts them within two minutes, because the recheck before them is then too old. */
+/** These two fail if no worker starts them within two minutes, because the preceding recheck would then be too old. */
 const moveDataNow: StepOptions = { ...moveData, scheduleToCloseTimeout: '9m' };
 const changeMemberNow: StepOptions = { ...changeMember, scheduleToCloseTimeout: '6m' };
 /** Covers the transfer of a large database. */

@@ -12,8 +12,8 @@ type Source = CheckSummary['source'];
 const scheduledBy = defineSearchAttributeKey('TemporalScheduledById', SearchAttributeType.KEYWORD);
 
 /**
- * Passes the result to the cluster's `Incident` workflow, and completes it with what that knows. A scheduled check
- * does nothing here if neither it nor the previous one had anything to report.
+ * Sends the result to the cluster's `Incident` workflow, and backdates `result.since` to when that workflow first saw
+ * the problem. A scheduled check skips this if neither it nor the previous check had anything to report.
  */
 export async function reportToIncident(request: HealthCheckInput, result: HealthCheckResult): Promise<void> {
   const source = sourceOf(request);
@@ -55,7 +55,7 @@ function sourceOf({ propose, forIncident }: HealthCheckInput): Source | undefine
 /** Moves `since` back to when any check first found the problem. */
 async function backdate(result: HealthCheckResult, source: Source, incidentSince?: string): Promise<void> {
   const severity = severityOf(result);
-  // A time that came from the previous check already includes the incident's, and must not shift.
+  // If `since` was carried over from the previous check, it already accounts for the incident and must not change.
   const isNew = (result.since ?? result.at) === result.at;
   if (severity === 'critical' && isNew) keepEarliest(result, incidentSince);
   if (isFirst(source) && severity !== 'healthy') keepEarliest(result, await sinceRequestedCheck(result));

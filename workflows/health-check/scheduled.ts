@@ -13,7 +13,10 @@ export function isScheduled(cluster: string): boolean {
   return workflowInfo().workflowId.startsWith(healthCheckScheduleId(cluster));
 }
 
-/** A master's own probes can pass during an outage that its configuration causes. */
+/**
+ * Whether this check may update the last known good configuration. It must not after a critical finding, because a
+ * master's own probes can pass during an outage that its configuration causes.
+ */
 export function mayRecord(cluster: string): boolean {
   return (
     isScheduled(cluster) && !previousCheck(cluster)?.findings.some(({ severity }) => severity === 'critical')
@@ -48,7 +51,7 @@ export function isScheduledAndHealthy(result: HealthCheckResult): boolean {
   return isScheduled(result.cluster) && result.healthy && severityOf(result) === 'healthy';
 }
 
-/** Temporal lists memos but not results. With this one, `cpr status` reads a healthy fleet in one call. */
+/** Temporal's list API returns memos but not results. This memo lets `cpr status` read a healthy fleet in one call. */
 export function markHealthy({ cluster, at, cost, backups }: HealthCheckResult): void {
   upsertMemo({ [healthyMemo]: { cluster, at, cost, ...(backups && { backups }) } satisfies HealthyCheck });
 }

@@ -50,7 +50,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   await reportToIncident(request, result);
   const pauseReading = routine?.pause ?? (await readBrake(cluster));
   if (pauseReading.state !== 'off') result.paused = pausedBy(pauseReading, result.at);
-  // No history from before the memo has a routine check, which can therefore save the patch marker.
+  // Routine checks were introduced after the memo, so no older history contains one and they need no patch marker.
   if (isScheduledAndHealthy(result) && (routine ?? patched('healthy-memo'))) markHealthy(result);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
   return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;

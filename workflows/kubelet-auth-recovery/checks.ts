@@ -55,7 +55,7 @@ export async function recheckOtherMasters(
   });
   const action = grantsAdmin ? 'granting temporary cluster-admin to' : 'restarting';
   if (because !== undefined) throw stepFailure(`not ${action} the kubelet on ${node} now: ${because}`);
-  // A restart needs no such test, because the point of no return follows it.
+  // A restart needs no abort check here, because `pastPointOfNoReturn` makes one immediately afterward.
   if (grantsAdmin && isAborted(run)) throw postpone('stopped immediately before the action', 'notStarted');
 }
 

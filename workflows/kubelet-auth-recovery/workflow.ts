@@ -37,8 +37,8 @@ const credentialSteps: KubeletStepId[] = ['bootstrap', 'sign-certificate', 'rest
 const resubmitCsr = { from: ['file-request'], patch: 'request-filed-again' };
 
 /**
- * The steps of all strategies. Each strategy takes the backup, gives the kubelet a credential in its own way, restarts it
- * and verifies it. `stepsByStrategy` in `domain/` has the exact list of each.
+ * The steps of all strategies. Each strategy takes a backup, gives the kubelet a credential in its own way, restarts
+ * the kubelet and verifies it. `stepsByStrategy` in `domain/` lists the exact steps of each strategy.
  */
 export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
   const { cluster, target: node, pins } = plan;
@@ -55,7 +55,7 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
   /** When the kubelet first started with its new credential. Older evidence does not verify the recovery. */
   let since: string | undefined;
 
-  /** The first rollback that finds this run's credential restores the previous one. */
+  /** Several steps share this rollback. The first call that finds this run's credential restores the previous one. */
   const restoreBackup = (step: StepContext) => step.activities.restoreKubeletBackup(onNode);
 
   const grantAdmin = async (step: StepContext, place: 'bootstrap' | 'kubeconfig') => {
@@ -89,7 +89,8 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         const { issuedAt, ...result } = await step.pastPointOfNoReturn(() =>
           step.activities.signKubeletCertificate({ ...onNode, ...requiredParameter(pins.signing) }),
         );
-        // A kubelet that starts before the next step posts its pods' status, and need not post it again afterwards.
+        // The kubelet may start before the restart step, post the status of its pods, and never post it again. Evidence
+        // therefore counts from the time when the certificate was issued.
         if (pins.wasDown) since ??= issuedAt;
         return result;
       },

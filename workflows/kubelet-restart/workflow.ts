@@ -12,7 +12,8 @@ import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 
 /** Restarts a kubelet or container runtime that is stopped or hung, after saving its diagnostics. */
 export function KubeletRestart(input: RecoveryInput): Promise<RecoveryResult> {
-  // A hang takes two probes, ten seconds apart, to establish. After that, one fresh probe confirms it.
+  // Detecting a hang takes two probes, ten seconds apart. The result is kept, so that later observations need only one
+  // probe to confirm it.
   let hangs: Hangs = {};
   const examine = async ({ cluster, node }: RecoveryRequest) => {
     const earlier = { cluster, ...ifDefined({ node }), hangs };

@@ -11,7 +11,7 @@ import { snapshotSteps } from '../steps/snapshot.ts';
 import { startDetached } from '../temporal/start-detached.ts';
 import { promptly, recheck } from './observe.ts';
 
-/** After a crash, attempts wait in turn for the kubeadm that is still running. */
+/** After a worker crash, kubeadm may still be running on the node. Each attempt waits for it, so many are allowed. */
 const kubeadmJoin: StepOptions = { ...upTo(20), retry: { maximumInterval: '5s', maximumAttempts: 40 } };
 
 /** The steps on kubeadm, in order. The run itself joins a blank machine. */

@@ -56,5 +56,8 @@ export function recheck(run: Run, plan: ReplacementPlan): Promise<void> {
   });
 }
 
-/** For the change after a recheck. It fails if no worker starts it within two minutes, so that a retry rechecks first. */
+/**
+ * Options for the change that follows a recheck. The activity fails if no worker starts it within two minutes, so that
+ * a retry repeats the recheck first.
+ */
 export const promptly: StepOptions = { startToCloseTimeout: '4m', scheduleToCloseTimeout: '6m' };

@@ -28,7 +28,7 @@ import { promptly, recheck } from './observe.ts';
 /** As in EtcdRecovery: one rollout before the promotion, and two after it. */
 const settleMs = 60 * 60_000;
 
-/** The person may have replaced a machine that did not work. */
+/** A retry looks for the new Node again, because the user may have replaced a machine that did not work. */
 const findNodeAgain = { from: ['await-new-node'] };
 
 /** The steps on OpenShift, in order. A person replaces the machine, and the operator adds its member. */

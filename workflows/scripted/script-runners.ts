@@ -68,7 +68,8 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
       async rollback(step) {
         if (!started.includes(step.name))
           return { changed: false, sentence: 'The script had not started, so there is nothing to roll back' };
-        // A rollback can be as disruptive as its step, and the previous master may not have reacted to its own yet.
+        // A rollback can be as disruptive as its step. Before the next master is rolled back, the others must stay
+        // healthy for the soak time, because the previous rollback may not have taken effect yet.
         const isLastMaster = actions[started.at(-1)!]!.node === actions[step.name]!.node;
         await awaitOtherMasters(step, isLastMaster ? 0 : step.soakMs);
         return await runScript(step, 'rollback');

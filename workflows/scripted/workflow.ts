@@ -33,7 +33,8 @@ export function AddressChange(input: RecoveryInput): Promise<RecoveryResult> {
 /** Runs the custom runbook that the workflow type names. */
 export function CustomRunbook(input: RecoveryInput): Promise<RecoveryResult> {
   const { workflowType, workflowId } = workflowInfo();
-  // This fails only the task: a workflow of a newer version must wait for a worker that has it.
+  // A plain error fails only the workflow task. A workflow type from a newer release therefore waits until a worker
+  // that has it is available.
   if (!workflowId.startsWith(recoveryWorkflowId('')) && fieldsOf(input)?.['requester'] === undefined)
     throw new TypeError(`this worker has no workflow ${workflowType}`);
   return runScripted(scriptedRunbook(workflowType), input);

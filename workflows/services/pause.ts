@@ -58,7 +58,8 @@ export async function Brake(input: PauseRequest): Promise<PauseState> {
     show();
     await condition(() => state.released !== undefined);
     await condition(allHandlersFinished);
-    // A reset redelivers the old release to an old pause. Fail, so that it cannot count as the latest release.
+    // A reset redelivers an old resume request to an old pause. The workflow fails, so that this request is not
+    // mistaken for the latest resume.
     if (randomnessSeed() !== seed)
       throw ApplicationFailure.nonRetryable(
         'This pause workflow was reset, so its resume request may be stale: pause again, then resume',

@@ -39,9 +39,10 @@ export const observeOptions: ActivityOptions = {
 };
 
 /**
- * An activity of a step that keeps failing blocks after about two minutes and waits for a decision. A worker outage uses no
- * attempts, so the run continues when the worker returns, unless 30 minutes have passed and the last observation is too
- * old. Every command and API call has a limit of its own, so the limit of an attempt leaves room for a slow master.
+ * If a step's activity keeps failing, the step blocks after about two minutes and waits for a decision. A worker outage
+ * uses no attempts, so the run continues when the worker returns, unless 30 minutes have passed and the last
+ * observation is too old. Every command and API call has its own timeout, so the timeout of an attempt can be long
+ * enough for a slow master.
  */
 export const stepRetryPolicy: ActivityOptions = {
   startToCloseTimeout: '15m',
@@ -81,7 +82,7 @@ export function observeBriefly(
   options: ObserveOptions & RoutineRequest,
 ): Promise<Observation | RoutineCheck>;
 export async function observeBriefly(cluster: string, summary: string, options: ObserveOptions = {}) {
-  // A person who waits gets a partial result, which would be lost if the activity timed out.
+  // The limit is below the activity's timeout, so that a waiting user gets a partial result instead of none.
   const limit = options.withinMs !== undefined && { withinMs: Math.min(options.withinMs, 50_000) };
   for (;;) {
     try {
@@ -92,7 +93,7 @@ export async function observeBriefly(cluster: string, summary: string, options: 
     } catch (error) {
       if (describeFailure(error).type !== 'WorkerBusy') throw error;
     }
-    // Random, so that the checks that were turned away together do not return together.
+    // The delay is random, so that checks that were rejected together do not retry together.
     await sleep(15_000 + Math.floor(Math.random() * 45_000), { summary: 'Waiting for a busy worker' });
   }
 }
@@ -129,7 +130,10 @@ export function readPauseOf(workflowId: string): Promise<PauseReading> {
 }
 
 export const incidents = proxyActivities<Activities>(decide);
-/** Local, because these are one or two calls to Temporal in every check of an unhealthy cluster. */
+/**
+ * These are local activities, because they only make one or two calls to Temporal and run in every check of an
+ * unhealthy cluster.
+ */
 export const incidentReports = proxyLocalActivities<Activities>(readHistory);
 
 /** Waits while recoveries are paused. If the worker is killed, another one continues the wait. */

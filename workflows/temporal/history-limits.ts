@@ -8,7 +8,10 @@ export function throttledInterval(everyMs: number): number {
   return intervalForHistory(everyMs, workflowInfo());
 }
 
-/** When a workflow that mostly sleeps continues as new. In a large fleet it is not cached, so each task replays it. */
+/**
+ * A workflow that mostly sleeps continues as new at this history length. In a large fleet, such a workflow does not
+ * stay in the worker's cache, so every task replays its whole history.
+ */
 export const shortHistoryLength = 200;
 
 const dayMs = 24 * 60 * 60_000;

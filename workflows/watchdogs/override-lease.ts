@@ -86,8 +86,9 @@ async function awaitEndReason(state: OverrideState): Promise<OverrideEndReason> 
 }
 
 /**
- * Writes the memo before reading the object, so that no new attempt can set this override. An attempt already past that
- * check still could, so if there was nothing to revert, the watchdog outwaits any such attempt and rechecks.
+ * Writes the memo before reading the object, so that no new attempt can set this override. An attempt that has already
+ * checked the memo could still set it. If there was nothing to revert, the watchdog therefore waits until any such
+ * attempt has ended, and checks again.
  */
 async function finish(
   state: OverrideState,

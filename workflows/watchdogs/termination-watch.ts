@@ -9,9 +9,9 @@ import { badRequest } from '../temporal/failures.ts';
 import { shortHistoryLength } from '../temporal/history-limits.ts';
 
 /**
- * Sends the notification and archives the report of a recovery that is terminated, which runs no more code. It is a
- * child of the recovery, so Temporal requests its cancellation when that closes. A reset breaks that link, so it also
- * looks at intervals.
+ * Sends the notification and archives the report for a terminated recovery, which can no longer run any code itself.
+ * This workflow is a child of the recovery, so Temporal requests its cancellation when the recovery closes. A reset
+ * breaks that link, so the workflow also checks periodically.
  */
 export async function TerminationWatch(input: TerminationWatchInput): Promise<string> {
   const { cluster, firstRun, names } = fieldsOf(input) ?? {};

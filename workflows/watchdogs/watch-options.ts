@@ -4,7 +4,7 @@ import { labelled } from '../temporal/activities.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** The options of one round of a watch, which lasts up to half an hour and may be repeated for weeks. */
+/** The activity options for one round of a watch. A round lasts up to half an hour, and rounds may repeat for weeks. */
 export function watchOptions(summary: string): ActivityOptions {
   const { runStartTime, continuedFromExecutionRunId } = workflowInfo();
   const isOld = continuedFromExecutionRunId !== undefined || Date.now() - runStartTime.getTime() > HOUR_MS;

@@ -17,19 +17,17 @@ function forSlack(message: Message): object {
   const { sentence, details, until, command } = message;
   const rest = [
     ...(until === undefined ? [] : [`Until ${localTime(until)}`]),
-    ...(command === undefined ? [] : [`\`\`\`${escaped(command)}\`\`\``]),
+    ...(command === undefined ? [] : [codeBlock(command)]),
     ...linksOf(message).map(({ url, title }) => `<${escaped(url)}|${title}>`),
   ];
+  const blocks = [plainText(sentence)];
+  if (details.length > 0) blocks.push(plainText(details.join('\n')));
+  if (rest.length > 0)
+    blocks.push({ type: 'section', text: { type: 'mrkdwn', text: rest.join('\n'), verbatim: true } });
   return {
     // Used for mobile notifications and screen readers.
     text: escaped(command === undefined ? sentence : `${sentence} ${command}`),
-    blocks: [
-      plainText(sentence),
-      ...(details.length > 0 ? [plainText(details.join('\n'))] : []),
-      ...(rest.length > 0
-        ? [{ type: 'section', text: { type: 'mrkdwn', text: rest.join('\n'), verbatim: true } }]
-        : []),
-    ],
+    blocks,
   };
 }
 
@@ -116,4 +114,8 @@ function forJsonWebhook(whole: Message): object {
   const { runbook, workflowId, runId, status } = run ?? {};
   const { code, node, since } = finding ?? {};
   return { ...message, runbook, workflow: workflowId, run: runId, status, finding: code, node, since };
+}
+
+function codeBlock(text: string): string {
+  return '```' + escaped(text) + '```';
 }

@@ -46,7 +46,8 @@ function digest(messages: Message[]): object {
     .filter((one) => (bytes += new TextEncoder().encode(JSON.stringify(one)).length) <= maxListedBytes);
   const rest = messages.slice(lines.length).map(({ cluster }) => cluster);
   const names = [...new Set(rest)].join(', ');
-  const more = `And ${rest.length} more${names.length > maxNamesLength ? '' : `, about ${names}`}.`;
+  const clusters = names.length > maxNamesLength ? '' : `, about ${names}`;
+  const more = `And ${rest.length} more${clusters}.`;
   return {
     speak: title,
     body: [

@@ -46,7 +46,10 @@ export function withChoices(observation: Observation, chosen: DifferenceChoices 
   return { ...observation, masters: observation.masters.map(markAll) };
 }
 
-/** A mistyped ID must not leave the difference that was meant unprotected. */
+/**
+ * Returns the chosen IDs that match no difference. If a mistyped ID were ignored, the difference that the user meant to
+ * keep could be reverted.
+ */
 export function unknownChoices(
   { masters }: Observation,
   { keep = [], revert = [] }: DifferenceChoices = {},

@@ -1,6 +1,6 @@
 import { fieldsOf } from '../../approvals/input.ts';
 
-/** What only a person can say about the machine that replaces a master. */
+/** The user's input about the machine that replaces a master. */
 export interface ReplaceChoices {
   /** Its host name or address. Defaults to the master's own address. */
   with?: string;
@@ -30,5 +30,7 @@ export function replaceCommand(
   node: string,
   { with: host, hostKey }: ReplaceChoices = {},
 ): string {
-  return `cpr recover ${cluster} --replace ${node}${host ? ` --with ${host}` : ''}${hostKey ? ` --host-key ${hostKey}` : ''}`;
+  const hostOption = host ? ` --with ${host}` : '';
+  const hostKeyOption = hostKey ? ` --host-key ${hostKey}` : '';
+  return `cpr recover ${cluster} --replace ${node}${hostOption}${hostKeyOption}`;
 }

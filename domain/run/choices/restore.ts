@@ -59,7 +59,10 @@ function contradictionIn(
 export interface StagedSnapshot {
   /** Its directory in /var/lib/etcd-recovery, which belongs to this request alone. The run removes it when it ends. */
   id: string;
-  /** It has not been sent yet. A dry run plans from this description, to run every check that does not need the file. */
+  /**
+   * Set if the file has not been sent yet. A dry run then plans from this description, so that it can run every check
+   * that does not need the file.
+   */
   expected?: { bytes: number; revision: number };
 }
 

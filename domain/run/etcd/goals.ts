@@ -93,7 +93,8 @@ function reportOf(name: string, masters: QueriedMaster[], params: GoalParameters
   );
   const [member, ...more] = there;
   if (member && more.length === 0) return reportOn(member, survivor, params);
-  return { missing: `${name} lists ${member ? `${there.length} members` : 'no member'} at ${where}` };
+  const listed = member ? `${there.length} members` : 'no member';
+  return { missing: `${name} lists ${listed} at ${where}` };
 }
 
 function reportOn(

@@ -52,7 +52,7 @@ export function verifyEtcdRecovered(
   ]);
 }
 
-/** A deferred master on which etcd has started since is verified like any other. */
+/** Leaves out the deferred masters, except those on which etcd has started since the plan was made. */
 export function withoutDeferred(observation: EtcdObservation, { deferred }: GoalParameters): EtcdObservation {
   const masters = observation.masters.filter(
     ({ name, view }) => !deferred?.includes(name) || view.self.known,
@@ -242,7 +242,7 @@ export function unsettledIn({ conditions }: EtcdOperator, rollOut: Rollout | und
     ...(rollOut?.state === 'settled'
       ? []
       : [`not at the latest revision: ${rollOut?.behind.join(', ') || 'a node is being updated'}`]),
-    ...wrong.map(({ type, message }) => `${type}${message === '' ? '' : `: ${message}`}`),
+    ...wrong.map(({ type, message }) => (message === '' ? type : `${type}: ${message}`)),
   ];
 }
 

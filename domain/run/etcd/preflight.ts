@@ -106,8 +106,8 @@ const otherTopologies: Record<string, string> = {
 };
 
 /**
- * Checked before quorum, except with an arbiter: in the other topologies etcd does not run in the observed pods, or has
- * too few members for a quorum check.
+ * Runs before the quorum check, unless the cluster has an arbiter. In the other unsupported topologies, etcd does not
+ * run in the observed pods, or has too few members for a quorum check.
  */
 export function checkTopology({ topology }: EtcdObservation): EtcdPreflightFailure | undefined {
   const name = valueOf(topology)?.controlPlane;

@@ -10,7 +10,10 @@ export interface SnapshotFacts {
   totalKeys: number;
 }
 
-/** Follows the pages, which are at least 512 bytes each. A copy of the database file has no trailer and no WAL. */
+/**
+ * The trailer follows the pages, whose size is a multiple of 512 bytes. A plain copy of the database file has no
+ * trailer and no WAL.
+ */
 const trailerBytes = 32;
 
 /**

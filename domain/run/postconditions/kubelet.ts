@@ -72,9 +72,10 @@ export function controlPlanePostconditions(
     mirrorPods,
     statusNewerThan(node, shifted(since, apiAheadMs)),
   );
+  const other = etcdWasUnhealthy ? 'other ' : '';
   return [
     {
-      claim: `each of the ${manifests.length} ${etcdWasUnhealthy ? 'other ' : ''}manifests has a mirror pod with a status newer than the restart`,
+      claim: `each of the ${manifests.length} ${other}manifests has a mirror pod with a status newer than the restart`,
       // After a restart they usually all fail the same way, and the full list would fill the screen.
       fault: gaps.length > 2 ? `${gaps[0]}, and ${gaps.length - 1} more` : faultOf(gaps),
       waiting: gaps.length === 1 ? `for the mirror pods (now: ${gaps[0]})` : `for ${gaps.length} mirror pods`,

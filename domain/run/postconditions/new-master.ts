@@ -32,7 +32,7 @@ const componentsRunning: Condition = {
   },
 };
 
-/** Until then, a restored Node's status is that of the backup. */
+/** Until a controller manager is active, a restored Node still has the status from the backup. */
 const controllersActive: Condition = {
   description: 'a controller manager is active',
   check: (_, { signer }) => (signer.known ? signer.value.alive || 'its Lease has expired' : signer.why),

@@ -16,7 +16,7 @@ export interface Situation {
   target: MasterObservation;
   /** One per master, in inventory order. */
   classes: Classification[];
-  /** The plan's own, if it repairs a kubelet. */
+  /** The prior faults that the plan records. Set only by runbooks that repair a kubelet. */
   priorFaults?: PriorFaults | undefined;
 }
 
@@ -38,9 +38,11 @@ export function checkOtherMasters({
     cannotReport && !target.member?.members.known && unlistedMasters(observation).length === 0;
   if (masters.length < minMasters && !isUncounted && !isCompleteInventory(observation)) {
     const names = masters.map(({ name }) => name).join(', ');
+    const singleMasterNote =
+      masters.length === 1 ? '. A single master is accepted only if etcd and the Nodes show no other' : '';
     return preflightFailure(
       'OtherMasterUnknown',
-      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one${masters.length === 1 ? '. A single master is accepted only if etcd and the Nodes show no other' : ''}`,
+      `the inventory lists ${masters.length} of the nodes that run an etcd member, but must list at least three: all masters, and the arbiter if there is one${singleMasterNote}`,
       [
         { fact: `masters: ${names}`, source: 'clusters.yaml' },
         ...masters.flatMap(membersFact),
@@ -60,7 +62,10 @@ export function checkOtherMasters({
     .find(Boolean);
 }
 
-/** A member outside the inventory is not checked and may be down, so the other listed ones must be a quorum. */
+/**
+ * A member that is not in the inventory is not checked and may be down. The listed members must therefore form a quorum
+ * without the one that is being changed.
+ */
 export function checkUnlistedVoters({
   observation: { masters },
 }: Pick<Situation, 'observation'>): CheckResult {
@@ -96,9 +101,10 @@ function checkComponentHealth(other: MasterObservation, part: 'etcd' | 'apiServe
   const reading = other[part];
   const what = `${part === 'etcd' ? 'the etcd member' : 'the API server'} on ${other.name}`;
   if (reading.known && reading.value.healthy) return undefined;
+  const health = reading.known ? 'unhealthy' : 'not known to be healthy';
   return preflightFailure(
     reading.known ? 'OtherMasterUnhealthy' : 'OtherMasterUnknown',
-    `${what} is ${reading.known ? 'unhealthy' : 'not known to be healthy'}; a master is changed only while the control plane is healthy on all other masters`,
+    `${what} is ${health}; a master is changed only while the control plane is healthy on all other masters`,
     [healthFact(what, reading)],
   );
 }

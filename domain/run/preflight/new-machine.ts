@@ -26,7 +26,7 @@ export const newMachineRefusals = {
 
 type Failure = PreflightFailure<keyof typeof newMachineRefusals>;
 
-/** Working clusters often ignore these. The plan shows them instead. */
+/** Working clusters often ignore these kubeadm preflight checks, so a failure is only a warning in the plan. */
 const advisoryChecks = new Set(['SystemVerification', 'NumCPU', 'Mem']);
 /** kubeadm backdates certificates by five minutes. */
 const MAX_SKEW_MS = 4 * 60_000;
@@ -67,7 +67,7 @@ export function checkNewMachine(
   );
 }
 
-/** A refusal's evidence is not shown by default, and these facts say what to correct. */
+/** Appends the first facts to the sentence. They say what to correct, and evidence is not shown by default. */
 export function withFacts(sentence: string, facts: string[]): string {
   const more = facts.length > 3 ? `; and ${facts.length - 3} more` : '';
   return `${sentence}: ${facts.slice(0, 3).join('; ')}${more}`;
@@ -95,6 +95,7 @@ function problemsOf(machine: NewMachine, settings: MasterSettings, databaseBytes
 function kubeletProblemsOf(machine: NewMachine, settings: MasterSettings): (string | false)[] {
   const { cgroupDriver = settings.cgroupDriver } = machine;
   const second = secondAddresses(machine, settings);
+  const missingFamily = isV6(settings.address) ? 4 : 6;
   return [
     cgroupDriver !== settings.cgroupDriver &&
       `the cluster's kubelets use the ${settings.cgroupDriver} cgroup driver: set SystemdCgroup = ${settings.cgroupDriver === 'systemd'} in /etc/containerd/config.toml, and restart containerd`,
@@ -103,14 +104,14 @@ function kubeletProblemsOf(machine: NewMachine, settings: MasterSettings): (stri
       "it uses cgroup v1, on which the cluster's kubelets do not start: boot it with systemd.unified_cgroup_hierarchy=1",
     settings.needsSecondAddress === true &&
       second.length !== 1 &&
-      `the cluster is dual-stack, so it needs exactly one IPv${isV6(settings.address) ? 4 : 6} address, but has ${listOf(second) || 'none'}`,
+      `the cluster is dual-stack, so it needs exactly one IPv${missingFamily} address, but has ${listOf(second) || 'none'}`,
     machine.hasSwap &&
       !settings.allowsSwap &&
       'swap is on: run `sudo swapoff -a`, and remove it from /etc/fstab',
   ];
 }
 
-/** cpr's own check of the directories accepts `lost+found`. */
+/** kubeadm's `DirAvailable` checks are ignored because cpr has its own, which accepts `lost+found`. */
 function isIgnored(check: string): boolean {
   return advisoryChecks.has(check) || check.startsWith('DirAvailable-');
 }

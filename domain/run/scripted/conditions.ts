@@ -12,7 +12,10 @@ export const nodeReady: Condition = {
     node.known ? node.value.ready === 'True' || `Ready is ${node.value.ready}` : node.why,
 };
 
-/** A Node stays Ready for as long as no controller manager has noticed its silence. */
+/**
+ * The Ready condition is not enough: a Node stays Ready until a controller manager notices that its kubelet has stopped
+ * reporting.
+ */
 export const kubeletConnected: Condition = {
   description: 'the kubelet can reach the API',
   check({ kubelet }) {
@@ -41,7 +44,10 @@ export function checkMayChange(target: MasterObservation, observation: Observati
   return checkListedMasters(target, observation) ?? checkUnlistedVoters({ observation });
 }
 
-/** Enough for a change that is known to leave etcd running. */
+/**
+ * Like `checkMayChange`, but ignores members that are not in the inventory. That is safe only for a change that is
+ * known to leave etcd running.
+ */
 export function checkListedMasters(target: MasterObservation, observation: Observation) {
   const classes = observation.masters.map((master) => classify(master, observation));
   return firstPreflightFailure({ observation, target, classes }, [checkOtherMasters, checkRemediators]);

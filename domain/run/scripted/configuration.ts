@@ -70,7 +70,10 @@ function othersServe(master: MasterObservation, { masters }: Observation): true 
   );
 }
 
-/** A tool may have rewritten the manifest without changing it. Without the API, only the comparison shows that. */
+/**
+ * Whether a component's changed manifest is known to work. A tool may have rewritten the file without changing its
+ * settings. Without the API, only the list of differences can show that.
+ */
 function isKnownToWork({ differences }: MasterObservation, component: Component): boolean {
   const { items, incomplete } = valueOf(differences) ?? {};
   if (!items || incomplete !== undefined) return false;
@@ -161,7 +164,10 @@ export function verifyControlPlane(faultsOn: FaultsOn) {
   });
 }
 
-/** A program keeps working after its file is reverted, until the next reboot. */
+/**
+ * If another tool reverts a repaired file, the program keeps working until the next reboot, so verifying the control
+ * plane would not detect it.
+ */
 export const checkChanges = scriptStep({
   id: 'check-changes',
   title: 'Check that nothing has reverted the changes',

@@ -77,13 +77,13 @@ function selectMasters(
     return refuse('RunbookNotApplicable', `${name} does not support ${platform.title}`, []);
   const candidates = observation.masters.filter((master) => master.name === (node ?? master.name));
   if (candidates.length === 0) return refuse('UnknownNode', `${cluster} has no master ${node}`, []);
-  // Otherwise `select` would take a master that it knows nothing about for one that needs nothing.
+  // An uninspected master is refused, because `select` would otherwise conclude that it needs no repair.
   const [uninspected] = candidates.flatMap((master) => refuseUninspected(master) ?? []);
-  // A dead master must not keep the others from restoring the quorum.
+  // During an outage, an unreachable master must not block the repair of the others, which may restore quorum.
   if (uninspected && !repairsOutage) return uninspected;
   const selected = candidates.filter((master) => {
     if (refuseUninspected(master)) return false;
-    // A promise or a reason would select every master.
+    // A promise or a string is truthy, and would select every master.
     const result: unknown = select(master, observation);
     if (typeof result !== 'boolean') throw new TypeError('select must return true or false');
     return result;
@@ -129,7 +129,7 @@ function buildPlan(
         const kind = action.script
           ? { id: 'run', script: action.script }
           : ({ id: 'verify', verifies: true } as const);
-        // The changes of a built-in runbook already say what its arguments do.
+        // A built-in runbook's arguments are not shown, because its list of changes already describes their effect.
         const shown = repairsOutage ? { title: action.title } : action;
         const text = () => textOf(step, shown, target, observation);
         return planStep({ ...kind, text }, { pins: params }, target.name, key);

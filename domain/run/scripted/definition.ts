@@ -89,7 +89,7 @@ export function verifyStep(step: Omit<VerifyStep, 'kind'>): VerifyStep {
   return { ...step, kind: 'verify' };
 }
 
-/** The plan has all that workflows and clients need, so neither loads the definition. */
+/** The plan contains everything that workflows and clients need, so they do not load the definition. */
 export type ScriptedPlan = Plan<string, ScriptedParameters>;
 
 export interface ScriptedParameters extends RunParameters {

@@ -20,7 +20,7 @@ export interface VerifyRepairInput {
   soakMs: number;
 }
 
-/** Not inferred from the implementation, which imports the runbooks. */
+/** These types are not inferred from the implementation, because that imports the runbooks. */
 export interface RepairActivities {
   runRepairScript: (input: RepairScriptInput) => Promise<ActivityResult>;
   verifyRepair: (input: VerifyRepairInput) => Promise<ActivityResult>;
@@ -78,7 +78,7 @@ export function outageRunbook(definition: ScriptedDefinition): ScriptedRunbook {
     refusals,
     preflight: [],
     installation: {
-      // No upgrade can go on without the repair.
+      // An upgrade cannot continue until the outage is repaired.
       yieldsToUpgrade: () => false,
       ignoresManifests: true,
     },

@@ -28,7 +28,7 @@ const advice: NonNullable<StepDetails['advice']> = ({ runbook }, errorType) =>
 
 const customSteps = scriptedSteps({ advice, alsoRuns: [scriptRunner] }, { advice });
 
-/** All of a scripted runbook that does not need its definition, which only the cluster's worker has. */
+/** Builds the parts of a scripted runbook that do not need its definition, which only the cluster's worker has. */
 export function scriptedRunbook(name: string): ScriptedRunbook {
   return {
     name,

@@ -11,7 +11,10 @@ interface SnapshotTarget {
   executor: { node: string };
 }
 
-/** `contents`: what the snapshot contains. `floor`: when the revision that it must have reached is read. */
+/**
+ * `contents` describes what the snapshot contains. `floor` says when the cluster's revision is read; the snapshot must
+ * have at least that revision.
+ */
 export function snapshotText({ executor, runId }: SnapshotTarget, contents: string, floor: string): StepText {
   return {
     sentence: `Take an etcd snapshot through ${executor.node} and verify it`,
@@ -26,7 +29,10 @@ export function snapshotText({ executor, runId }: SnapshotTarget, contents: stri
   };
 }
 
-/** Recorded before the activity, which also leaves files if it fails partway. `data`: etcd's data directory. */
+/**
+ * This note is recorded before the activity starts, because an activity that fails partway also leaves files. `data` is
+ * etcd's data directory.
+ */
 export function partialSnapshotNote(
   { executor: { node }, runId }: SnapshotTarget,
   data: string | undefined,

@@ -13,13 +13,16 @@ function addressesOf(master: MasterObservation): [from: string, to: string] {
   return [from, candidates[0]!];
 }
 
-/** A member that needs a snapshot gets it only at its listed address, so it cannot update that address itself. */
+/**
+ * Returns the host through which the peer URL is updated. Another master is used if there is one: a member that needs a
+ * snapshot receives it only at its listed address, so it cannot update that address itself.
+ */
 function etcdHostFor(master: MasterObservation, observation: Observation): string {
   const [other] = othersOf(master, observation);
   return other ? new URL(clientUrlOf(other)!).hostname : 'localhost';
 }
 
-/** As arguments, they make the approval cover these versions of the files. */
+/** The hashes are passed as script arguments, so that the approval covers these versions of the manifests. */
 function manifestHashes({ kubelet }: MasterObservation): string[] {
   return (valueOf(kubelet)?.manifests ?? [])
     .filter(({ podName }) => isComponent(podName))
@@ -54,13 +57,15 @@ export const addressChange = defineRunbook({
     const each = (describe: (name: string, from: string, to: string) => string) =>
       moved.map((master) => describe(master.name, ...addressesOf(master))).join(' ');
     const isAlone = masters.length === 1;
+    const downtime = isAlone ? ', and the API is down until they run' : ' only';
+    const otherMasters = isAlone ? '' : 'the other masters and ';
     return {
       problem: each((name, from, to) => `The address of ${name} changed from ${from} to ${to}.`),
       plan: "Replace the address in the master's certificates and configuration, its etcd peer URL and kubeadm's ConfigMaps. The CA, the keys and etcd's data stay.",
-      impact: `The kubelet and the control plane restart on this master${isAlone ? ', and the API is down until they run' : ' only'}. kube-proxy restarts on all nodes if it uses the old address. Reject the plan if the interface with the old address is only down.`,
+      impact: `The kubelet and the control plane restart on this master${downtime}. kube-proxy restarts on all nodes if it uses the old address. Reject the plan if the interface with the old address is only down.`,
       afterwards: each(
         (_, from, to) =>
-          `Replace ${from} with ${to} wherever else it is used: the load balancer, DNS, firewalls, your kubeconfigs, cpr's inventory and kubeconfig, and /etc/hosts and /etc/kubernetes/*.conf on ${isAlone ? '' : 'the other masters and '}the worker nodes (then restart their kubelets). Reserve ${to} for this machine.`,
+          `Replace ${from} with ${to} wherever else it is used: the load balancer, DNS, firewalls, your kubeconfigs, cpr's inventory and kubeconfig, and /etc/hosts and /etc/kubernetes/*.conf on ${otherMasters}the worker nodes (then restart their kubelets). Reserve ${to} for this machine.`,
       ),
     };
   },

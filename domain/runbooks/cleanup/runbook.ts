@@ -27,7 +27,7 @@ export const cleanup = defineRunbook({
     title: `leftovers from terminated runs on ${target}`,
     problem: because,
     plan: 'Revert or remove the leftovers, one per step. Backups are kept.',
-    done: `${steps.length - 1} ${steps.length === 2 ? 'leftover was' : 'leftovers were'} reverted or removed. Backups were kept.`,
+    done: describeDone(steps.length - 1),
     impact: 'No nodes or kubelets are restarted.',
     success: 'Done when a recheck finds no leftovers from those runs.',
     afterwards: 'Nothing.',
@@ -47,3 +47,8 @@ export const cleanup = defineRunbook({
   },
   scope: 'cluster',
 });
+
+function describeDone(leftovers: number): string {
+  const subject = leftovers === 1 ? 'leftover was' : 'leftovers were';
+  return `${leftovers} ${subject} reverted or removed. Backups were kept.`;
+}

@@ -123,10 +123,11 @@ const concludeRun: CleanupStep = {
 function concludeText(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {
   const directory = backupDirectory(runId);
   const removals = halfWritten.map((path) => ({ what: path, from: 'partially written', to: 'removed' }));
+  const marker = concluded === undefined ? '`cleaned up`' : 'unchanged';
   const marked = {
     what: `${directory}/concluded`,
     from: concluded === undefined ? 'absent' : `\`${concluded}\``,
-    to: `${concluded === undefined ? '`cleaned up`' : 'unchanged'}; the backup is kept, except for any copy of an expiring token`,
+    to: `${marker}; the backup is kept, except for any copy of an expiring token`,
   };
   return {
     sentence: hasDirectory

@@ -38,10 +38,11 @@ export const freeSpace = scriptStep({
 export function summaryOfDeletion(masters: MasterObservation[]): ScriptedSummary {
   const nodes = listOf(masters.map(({ name }) => name));
   const files = masters.flatMap(filesToDelete);
+  const restart = masters.some(needsRestart) ? ' Restarts the kubelet.' : '';
   return {
     problem: `A disk on ${nodes} is full.`,
     plan: `Delete the oldest rotated logs, core dumps and downloaded packages on ${nodes}: ${sizeOf(bytesIn(files))} in the listed files.`,
-    impact: `The files cannot be restored, so copy the audit logs among them first if you must keep those.${masters.some(needsRestart) ? ' Restarts the kubelet.' : ''}`,
+    impact: `The files cannot be restored, so copy the audit logs among them first if you must keep those.${restart}`,
     afterwards: 'Limit what filled the disk, for example with --audit-log-maxbackup, or it will fill again.',
   };
 }

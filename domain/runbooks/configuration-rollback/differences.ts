@@ -27,12 +27,15 @@ export function revertArguments(blame: Blame): string[] {
 }
 
 export function revertChanges(blame: Blame): Change[] {
-  return byFile(blame).map((all) => ({
-    what: all[0].path,
-    from: all[0].sha256,
-    to: `without the ${all.length === 1 ? 'difference' : 'differences'} ${listOf(all.map(({ id }) => id))}`,
-    diff: all.flatMap((one) => (one.setting === undefined ? `(${one.correction})` : diffOf(one))),
-  }));
+  return byFile(blame).map((all) => {
+    const noun = all.length === 1 ? 'difference' : 'differences';
+    return {
+      what: all[0].path,
+      from: all[0].sha256,
+      to: `without the ${noun} ${listOf(all.map(({ id }) => id))}`,
+      diff: all.flatMap((one) => (one.setting === undefined ? `(${one.correction})` : diffOf(one))),
+    };
+  });
 }
 
 export function summaryOfReverts(

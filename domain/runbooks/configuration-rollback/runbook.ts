@@ -94,7 +94,10 @@ function changeOf({ path, role, sha256, change, baseline, diff }: FileChange): C
   return { what: path, from: sha256, to: baseline!.sha256, diff: lines ?? ['(the content is not shown)'] };
 }
 
-/** The diagnosis has the edit, and the plan must show its reverse, also with removed lines before added ones. */
+/**
+ * Reverses a diff, because the diagnosis shows the edit and the plan undoes it. Removed lines still come before added
+ * lines.
+ */
 function reversed(diff: string[]): string[] {
   const text = diff
     .map((line) => `${line.replace(/^[-+]/, (sign) => (sign === '-' ? '+' : '-'))}\n`)

@@ -22,7 +22,10 @@ export function needsRenewal(master: Master, nowMs: number): boolean {
   );
 }
 
-/** After a reboot, a kubelet without a certificate starts no API server from which it could get one. */
+/**
+ * Whether the master cannot recover by itself. After a reboot, a kubelet without a certificate does not start the API
+ * server from which it could get one.
+ */
 function isStranded({ certificates, faults }: Master): boolean {
   const isDown = (program: string) => faults.some((fault) => fault.startsWith(`${program} `));
   return lacksKubeletCertificate(certificates) && isDown('kubelet') && isDown('kube-apiserver');
@@ -32,7 +35,7 @@ export function isExpired(master: Master, nowMs: number): boolean {
   return isStranded(master) || master.certificates.some((one) => isInUse(one) && endsBefore(one, nowMs));
 }
 
-/** From here on, waiting for a repair elsewhere costs more than a short outage does. */
+/** Within a day of expiry, waiting for another master to be repaired is riskier than a short outage. */
 export function isUrgent(master: Master, nowMs: number): boolean {
   return (
     isStranded(master) ||
@@ -54,7 +57,7 @@ export function renewalOf(master: Master, nowMs: number): MasterRenewal | undefi
   return { node: master.name, certificates, kubelet, ...(containers.length > 0 && { containers }) };
 }
 
-/** Its certificates were renewed on disk, and none is due. */
+/** Whether the master's certificates were renewed on disk but not loaded, and none is due for renewal. */
 export function onlyNeedsRestart(master: Master, nowMs: number): boolean {
   return wasNotRestarted(master) && !master.certificates.some((one) => isDue(one, nowMs));
 }

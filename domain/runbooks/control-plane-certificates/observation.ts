@@ -18,11 +18,11 @@ export interface InspectedMaster {
   mounts?: { container: string; role: string }[];
   /** Why `startedAt` and `mounts` are unknown. */
   runtimeError?: string;
-  /** Its version. Absent if kubeadm is not installed or does not run. */
+  /** The version of kubeadm. Absent if kubeadm is not installed or does not run. */
   kubeadm?: string;
   /** The distinct Kubernetes versions in the static pod manifests. */
   versions: string[];
-  /** How far the node's clock is from the cpr worker's, at least. */
+  /** A lower bound for the difference between the clocks of the node and the cpr worker. */
   clockErrorMs: number;
   freeBytes: number;
 }

@@ -112,13 +112,14 @@ function namesOf({ masters }: Pick<RenewalParameters, 'masters'>): string {
 }
 
 export function summaryOfRenewal({ because, pins }: RenewalPlan) {
+  const inTurn = pins.masters.length > 1 ? ' one master at a time' : '';
   return {
     title:
       pins.mode === 'urgent'
         ? 'control plane certificates expired'
         : 'control plane certificates had to be replaced',
     problem: because,
-    plan: `Back up the certificates, renew them, and restart the control plane${pins.masters.length > 1 ? ' one master at a time' : ''}.`,
+    plan: `Back up the certificates, renew them, and restart the control plane${inTurn}.`,
     done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
     impact: [
       impacts[pins.mode],

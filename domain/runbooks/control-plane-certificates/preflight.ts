@@ -98,7 +98,7 @@ export function checkAllHealthy(
   return observation.installation?.externalEtcd ? undefined : checkMemberCount(observation, masters.length);
 }
 
-/** A member outside the inventory may be down, so that a restart would cost the quorum. */
+/** A member that is not in the inventory may be down, in which case a restart could break quorum. */
 function checkMemberCount({ masters }: Observation, expected: number): CheckResult {
   const lists = masters.flatMap(({ name, member }) => (member ? { name, members: member.members } : []));
   const evidence = lists.map(({ name, members }) =>

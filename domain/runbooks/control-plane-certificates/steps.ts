@@ -48,8 +48,9 @@ const renewKubelets: RenewalStep = {
   when: ({ pins }) => pins.masters.some(({ kubelet }) => kubelet),
   text: ({ pins }) => {
     const nodes = pins.masters.filter(({ kubelet }) => kubelet).map(({ node }) => node);
+    const inTurn = pins.mode === 'urgent' ? '' : ', one at a time';
     return {
-      sentence: `Issue kubelet certificates on ${listOf(nodes)} from the local CA, and restart each kubelet${pins.mode === 'urgent' ? '' : ', one at a time'}; running containers are not affected`,
+      sentence: `Issue kubelet certificates on ${listOf(nodes)} from the local CA, and restart each kubelet${inTurn}; running containers are not affected`,
       changes: nodes.map((node) => ({
         what: `on ${node}: kubelet-client-current.pem, and kubelet.conf unless it references that file`,
         from: 'expired, expiring or missing',
@@ -68,32 +69,37 @@ const restart: RenewalStep = {
   id: 'restart',
   each: ({ pins }) => pins.masters.map(({ node }) => node),
   title: (_plan, node) => `Restart the control plane on ${node}`,
-  text: ({ pins }, node) => ({
-    sentence: `Restart the control plane on ${node}${pins.mode === 'rolling' ? ', once all other masters are healthy' : ''}`,
-    target: node,
-    changes: [
-      {
-        what: 'the containers of the API server, etcd, the controller manager and the scheduler',
-        from: 'started before the renewal, or not running',
-        to: 'started with the new certificates; the manifests and etcd data are unchanged',
-      },
-      ...containersOn(pins.masters, node).map((container) => ({
-        what: `the container ${container}`,
-        from: 'mounts a certificate that this run replaces',
-        to: 'started with the new certificate',
-      })),
-    ],
-    undo: 'not needed: the kubelet starts each container again',
-    proof: 'all components on this master are healthy',
-    skipMeans: `${node} is not verified, and may keep using its old certificates until its components restart`,
-  }),
+  text: ({ pins }, node) => {
+    const condition = pins.mode === 'rolling' ? ', once all other masters are healthy' : '';
+    return {
+      sentence: `Restart the control plane on ${node}${condition}`,
+      target: node,
+      changes: [
+        {
+          what: 'the containers of the API server, etcd, the controller manager and the scheduler',
+          from: 'started before the renewal, or not running',
+          to: 'started with the new certificates; the manifests and etcd data are unchanged',
+        },
+        ...containersOn(pins.masters, node).map((container) => ({
+          what: `the container ${container}`,
+          from: 'mounts a certificate that this run replaces',
+          to: 'started with the new certificate',
+        })),
+      ],
+      undo: 'not needed: the kubelet starts each container again',
+      proof: 'all components on this master are healthy',
+      skipMeans: `${node} is not verified, and may keep using its old certificates until its components restart`,
+    };
+  },
   script: 'restart-control-plane.sh',
   alsoRuns: ['inspect-certificates.sh'],
   advice: () =>
     'Check `crictl ps -a` and `journalctl -u kubelet` on the master that the error names, then retry. If this master is lost or has another fault, skip the step, and run `cpr diagnose` afterwards.',
 };
 
-/** The API responds and Nodes are Ready long before the controllers work, so neither counts as proof. */
+/**
+ * The API responds and Nodes are Ready long before the controllers work, so neither is enough to verify the renewal.
+ */
 const verify: RenewalStep = {
   id: 'verify',
   title: 'Verify that the new certificates are in use',

@@ -12,23 +12,23 @@ export interface BackupContents {
   time: string;
   snapshot: { sha256: string; bytes: number };
   filesSha256: string;
-  /** The master whose files it has. */
+  /** The master whose files are in the backup. */
   node: string;
   settings: MasterSettings;
   /** The etcd members in the snapshot. Some may have been removed before it was taken. */
   members: { name: string; address: string }[];
   /** When each of kubeadm's certificates and CAs expires, by role. */
   expiry: Record<string, string>;
-  /** The CAs whose key it lacks. */
+  /** The CAs whose private key is not in the backup. */
   externalCas: string[];
 }
 
 export interface RebuildObservation extends WithInstallation {
   cluster: string;
   at: string;
-  /** The one machine. Empty without a backup. */
+  /** The single machine to rebuild on. Empty if there is no backup. */
   masters: { name: string; entry: MasterEntry; machine: Reading<NewMachine> }[];
-  /** Only a rescue has one. */
+  /** Present only in a rescue. */
   backup?: BackupContents;
 }
 
@@ -53,7 +53,11 @@ export function oldPorts({ members, settings }: BackupContents): string[] {
   return [...new Set([settings.endpoint, ...ports])];
 }
 
-/** A load balancer accepts connections without any backend, but an etcd without quorum may not present a certificate. */
+/**
+ * Returns the evidence that the old control plane is running. An open port counts, because etcd without quorum may not
+ * present a certificate. The API endpoint is the exception, because a load balancer accepts connections even without a
+ * backend.
+ */
 export function signsOfLife(ports: NewMachine['ports'], { endpoint }: MasterSettings): string[] {
   return Object.entries(ports).flatMap(([port, state]) => {
     if (state === 'this-cluster') return `${port} presents a certificate of this cluster`;

@@ -25,10 +25,11 @@ export const controlPlaneRebuild = defineRunbook({
 
 function summary({ because, target, pins }: RebuildPlan): Omit<PlanSummary, 'steps'> {
   const { backup, machine, hostname, warnings } = pins;
+  const hostnameNote = hostname === target ? '' : ` ${hostname}`;
   return {
     title: 'every master was lost',
     problem: because,
-    plan: `Restore the data and files in ${backup.name}, and start the machine${hostname === target ? '' : ` ${hostname}`} as the master ${target} at ${machine.address}.`,
+    plan: `Restore the data and files in ${backup.name}, and start the machine${hostnameNote} as the master ${target} at ${machine.address}.`,
     done: `Control plane restored on ${target} from ${backup.name}.`,
     impact: [
       lossOf(pins),

@@ -50,12 +50,12 @@ export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPl
   const evidence = inspectionFacts(inspection, request.restore ?? {});
   const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
   if (Array.isArray(chosen)) return withBackupAdvice(refuse(...chosen, evidence), request);
-  // The run that follows the upload does the waiting.
+  // If the snapshot has not been uploaded yet, this is only a dry run. The real run after the upload waits instead.
   const early = request.staged?.expected
     ? undefined
     : reasonToWait(inspection, firstSeen, decision.etcdPolicy);
   if (early !== undefined) return wait('QuorumMayReturn', early.because, evidence, early.untilMs);
-  // EtcdRecovery takes an empty cluster for a quorum.
+  // EtcdRecovery mistakes a member that leads an empty cluster for a quorum, so its result is ignored in that case.
   if (decision.recoveryRefuses === false && !reachedIn(inspection).some((one) => one.leadsEmptyCluster))
     return refuse(
       'EvidenceIncomplete',

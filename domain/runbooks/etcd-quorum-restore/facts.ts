@@ -48,7 +48,8 @@ function memberFact(nodeState: EtcdNodeState): string {
   const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(nodeState) && 'no data'].filter(
     Boolean,
   );
-  return `etcd is not running${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
+  const lacking = lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : '';
+  return `etcd is not running${lacking}`;
 }
 
 function alarmText({ contents }: Pick<Directory, 'contents'>): string {
@@ -83,7 +84,8 @@ function directoryFact(
     : 'belongs to a removed member or an earlier cluster';
   const { term, index, commit } = history.log;
   const open = index > commit ? ` (committed ${commit})` : '';
-  return `term ${term}, index ${index}${open}, ${progressText(history)}${lost ? `; ${lost}` : ''}`;
+  const caveat = lost ? `; ${lost}` : '';
+  return `term ${term}, index ${index}${open}, ${progressText(history)}${caveat}`;
 }
 
 /** `revision 5918 (2026-12-18 02:04:31 UTC)`. */

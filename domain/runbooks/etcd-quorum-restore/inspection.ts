@@ -48,7 +48,7 @@ export interface EtcdNodeState {
   peerUrl?: string;
   /** The manifest has `--force-new-cluster`. */
   forcesNewCluster?: true;
-  /** Why the member could not be asked, so that it may have a leader. */
+  /** Why the member could not be queried. If this is set, the member may have a leader. */
   probeError?: string;
   directories: Directory[];
   snapshots: SnapshotFile[];

@@ -121,7 +121,7 @@ const kubeadm: PlatformRestore = {
   },
   joinObstacle: () => undefined,
   cannotJoin: () => [],
-  // Nothing writes a new manifest.
+  // kubeadm has no operator that would write a new manifest.
   obstacles: ({ installed, host, peerUrl, forcesNewCluster }) => [
     [!installed, `there is no etcd manifest (copy it to ${stoppedManifest}, where it starts nothing)`],
     [host?.manifest.state === 'unparsable', 'the etcd manifest is not a valid pod'],

@@ -46,6 +46,7 @@ export function verifyServingState(
       ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
     )
     .map(({ node }) => `not yet renewed on ${node}`);
+  const exceptions = unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : '';
   return evaluatePostconditions([
     ...apiServers.map(({ node, comparison }) =>
       claimOn(comparison, `the API server on ${node} lists the same objects as etcd`, (one) =>
@@ -56,7 +57,7 @@ export function verifyServingState(
       is ? undefined : 'the garbage collector has not deleted an orphaned object',
     ),
     {
-      claim: `the kubelets renew their leases${unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : ''}`,
+      claim: `the kubelets renew their leases${exceptions}`,
       fault: apiServers.length > 0 ? faultOf(unrenewed) : 'no kubelet was checked',
     },
     claimOn(
@@ -134,7 +135,10 @@ function listFault(
   return differing === 0 ? undefined : `${differing} of ${compared} objects differ (${examples.join(', ')})`;
 }
 
-/** It can still be in its back-off or its election when all else works. Without evidence, nothing is claimed. */
+/**
+ * The scheduler can still be in its restart backoff or its leader election when everything else works. If there is no
+ * evidence about it, it is not verified.
+ */
 function schedulerRuns(observation: Observation): Postcondition[] {
   const probes = observation.masters.flatMap(
     (master) =>

@@ -89,7 +89,7 @@ export const quorumRefusals = {
   },
 } satisfies Record<string, Refusal>;
 
-/** Carries no evidence, because every refusal shows the same: the state of each master. */
+/** It has no evidence field, because every refusal shows the same evidence: the state of each master. */
 export type QuorumPreflightFailure = [reason: keyof typeof quorumRefusals, because: string];
 
 export const { refuse } = createRefusers(quorumRefusals);

@@ -26,7 +26,7 @@ export const etcdQuorumRestore = defineRunbook({
     healthCheckInput: ({ closer, ...input }, { etcd, etcdPolicy }) => ({
       ...input,
       observation: closer,
-      // The run that the health check starts observes the loss twice.
+      // The health check does not wait for a second observation, because the run that it starts does.
       etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
       recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
     }),
@@ -34,7 +34,6 @@ export const etcdQuorumRestore = defineRunbook({
   },
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
-  // Applies to the whole cluster.
   scope: 'cluster',
 });
 

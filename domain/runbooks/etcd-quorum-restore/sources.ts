@@ -57,7 +57,7 @@ export function sourcesIn(inspection: Inspection): SizedSource[] {
   ];
 }
 
-/** etcd may read what cpr cannot. Only a person chooses these. */
+/** etcd may be able to read files that cpr cannot. These sources are used only if a person chooses them. */
 function copiesOfUnknownFormat({ name: node, directories }: ReachableMaster): SizedSource[] {
   return directories.flatMap(({ path, bytes, contents, database, unknownFormat }) => {
     if (!unknownFormat?.clusterId) return [];

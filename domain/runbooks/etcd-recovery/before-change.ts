@@ -135,8 +135,9 @@ function checkTargetUnchanged(
 ): string | undefined {
   const found = targetOf(assessment);
   const expected = isGone ? undefined : target.member?.id;
+  const member = expected === undefined ? 'the missing member' : `member ${expected}`;
   if (found?.fault.node !== target.node || found.fault.member?.id !== expected)
-    return `${expected === undefined ? 'the missing member' : `member ${expected}`} on ${target.node} is not the current fault`;
+    return `${member} on ${target.node} is not the current fault`;
   const node = valueOf(found.state.master.node);
   return node?.uid === target.nodeUid && isSame(node.internalIps, target.addresses)
     ? undefined

@@ -151,8 +151,10 @@ function proceed(input: PlanInput): Decision<EtcdPlan> {
     describeQuorumImpact(count, fault.member?.learner ? 'removed' : changeOf(plan)),
   );
   const operator = valueOf(observation.operator);
+  const guardState =
+    operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active';
   const quorumGuard = {
-    fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
+    fact: `the operator's quorum guard is ${guardState}`,
     source: observation.operator.source,
   };
   return propose(plan, [...fault.signals, ...quorumImpact, ...(operator ? [quorumGuard] : [])]);

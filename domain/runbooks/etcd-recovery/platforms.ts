@@ -55,7 +55,7 @@ const openshift: PlatformRecovery = {
   describe: ({ strategy, target }) =>
     operatorStrategies[strategy === 'replace' && !target.member ? 'add' : strategy],
   successCriteria: ({ target, certificates }) => [
-    `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and in etcd-all-certs`,
+    `certificates for ${target.addresses.join(', ')}, in the secrets${renewalNote(certificates)} and in etcd-all-certs`,
     'the operator’s conditions have settled, and every node is at the latest revision',
     'unsupportedConfigOverrides is exactly as it was before',
   ],
@@ -79,11 +79,16 @@ const kubeadm: PlatformRecovery = {
     return `its certificates (${certificates.detail}) are ${certificates.state}, so a new member could not join`;
   },
   graceMs: () => undefined,
-  describe: ({ target: { member } }) => ({
-    because: `The plan stops etcd there, ${member ? 'removes the member, ' : ''}and adds a new member.`,
-    plan: `Take a snapshot, stop etcd, ${member ? 'remove the member, ' : ''}and add a new member.`,
-    done: `Snapshot taken, ${member ? 'member removed, ' : ''}new member added.`,
-  }),
+  describe: ({ target: { member } }) => {
+    const removes = member ? 'removes the member, ' : '';
+    const remove = member ? 'remove the member, ' : '';
+    const removed = member ? 'member removed, ' : '';
+    return {
+      because: `The plan stops etcd there, ${removes}and adds a new member.`,
+      plan: `Take a snapshot, stop etcd, ${remove}and add a new member.`,
+      done: `Snapshot taken, ${removed}new member added.`,
+    };
+  },
   successCriteria: ({ target }) => [`Node ${target.node} is Ready`],
   quarantine: {
     manifest:
@@ -96,3 +101,7 @@ const kubeadm: PlatformRecovery = {
 };
 
 export const recoveryOn = perPlatform({ openshift, kubeadm });
+
+function renewalNote({ cure }: EtcdParameters['certificates']): string {
+  return cure === 'none' ? '' : ', renewed,';
+}

@@ -73,7 +73,7 @@ export function decideEtcdSpace(decision: SpaceDecision): Decision<EtcdSpacePlan
   return propose(plan, evidence);
 }
 
-/** Their replacement needs writes, so space is freed without them. */
+/** Leaves out the failed members. Replacing them requires writes, so space must first be freed without them. */
 function withoutFailedMembers({ observation, closer }: SpaceDecision) {
   const failed = failedMembersOf(observation);
   return {

@@ -16,7 +16,7 @@ export interface EtcdSpaceParameters extends RunParameters {
   executor: { node: string; memberId: string };
 }
 
-/** No other member serves while this one is defragmented. */
+/** With one member, nothing serves requests during the defragmentation. */
 export function hasOneMember({ members }: EtcdSpaceParameters): boolean {
   return members.length === 1;
 }

@@ -1,7 +1,7 @@
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
 import { decideEtcdSpace } from './decide.ts';
-import { hasOneMember, specialRisks } from './parameters.ts';
+import { type EtcdSpaceParameters, hasOneMember, specialRisks } from './parameters.ts';
 import { spaceRefusals } from './refusals.ts';
 import { spaceSteps } from './steps.ts';
 
@@ -21,20 +21,28 @@ export const etcdSpace = defineRunbook({
   installation: { needsLocalEtcd: true, yieldsToUpgrade: () => true },
   steps: spaceSteps,
   detailActivity: 'measureEtcdSpace',
-  summary: ({ pins }) => ({
-    title: 'etcd was out of space',
-    problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
-    plan: `Take a snapshot, compact etcd to remove the history of all objects, defragment ${hasOneMember(pins) ? 'its only member' : 'the members one at a time'}, and disarm the alarm.`,
-    done: `Snapshot taken, history compacted, ${hasOneMember(pins) ? 'database' : pins.failed ? 'remaining members' : 'every member'} defragmented, alarm disarmed.`,
-    impact:
-      specialRisks(pins).join(' ') ||
-      'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
-    success: 'Recovered when the API accepts writes and the alarm stays clear.',
-    afterwards: 'Find out what filled etcd, or it will fill up again.',
-  }),
+  summary: ({ pins }) => {
+    const members = hasOneMember(pins) ? 'its only member' : 'the members one at a time';
+    return {
+      title: 'etcd was out of space',
+      problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
+      plan: `Take a snapshot, compact etcd to remove the history of all objects, defragment ${members}, and disarm the alarm.`,
+      done: `Snapshot taken, history compacted, ${whatWasDefragmented(pins)} defragmented, alarm disarmed.`,
+      impact:
+        specialRisks(pins).join(' ') ||
+        'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
+      success: 'Recovered when the API accepts writes and the alarm stays clear.',
+      afterwards: 'Find out what filled etcd, or it will fill up again.',
+    };
+  },
   achieved: ({ cluster }) => ({
     sentence: `etcd in ${cluster} accepts writes again. This run did not delete any objects.`,
   }),
   // Applies to the whole cluster, regardless of the requested node.
   scope: 'cluster',
 });
+
+function whatWasDefragmented(pins: EtcdSpaceParameters): string {
+  if (hasOneMember(pins)) return 'database';
+  return pins.failed ? 'remaining members' : 'every member';
+}

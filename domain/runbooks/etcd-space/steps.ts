@@ -23,17 +23,20 @@ export const abortMeans =
 const compact: SpaceStep = {
   id: 'compact',
   title: 'Compact etcd',
-  text: ({ cluster, pins }) => ({
-    sentence: 'Compact etcd at its current revision, which removes the history of all objects',
-    changes: {
-      what: `previous versions of objects in ${cluster}, and deleted objects`,
-      from: 'retained since the API server’s last compaction',
-      to: `removed${hasOneMember(pins) ? '' : ' on every member'}; current objects are unchanged`,
-    },
-    risk: 'irreversible',
-    pointOfNoReturn: true,
-    proof: 'etcd reports that it is compacted up to that revision',
-  }),
+  text: ({ cluster, pins }) => {
+    const where = hasOneMember(pins) ? '' : ' on every member';
+    return {
+      sentence: 'Compact etcd at its current revision, which removes the history of all objects',
+      changes: {
+        what: `previous versions of objects in ${cluster}, and deleted objects`,
+        from: 'retained since the API server’s last compaction',
+        to: `removed${where}; current objects are unchanged`,
+      },
+      risk: 'irreversible',
+      pointOfNoReturn: true,
+      proof: 'etcd reports that it is compacted up to that revision',
+    };
+  },
   script: spaceScripts.compact,
 };
 
@@ -71,8 +74,15 @@ const defragment: SpaceStep = {
       : 'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),
   script: spaceScripts.defragment,
-  advice: ({ pins: { members } }) =>
-    `${members.length === 1 ? '' : 'Do not restart or defragment any other member yet. '}Check that etcd responds and that its data disk has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. ${members.length === 1 ? 'When it responds, retry.' : 'When all members respond, retry. Members that are already defragmented are skipped.'}`,
+  advice: ({ pins: { members } }) => {
+    const nodes = members.map(({ node }) => node).join(', ');
+    const caution = members.length === 1 ? '' : 'Do not restart or defragment any other member yet. ';
+    const retry =
+      members.length === 1
+        ? 'When it responds, retry.'
+        : 'When all members respond, retry. Members that are already defragmented are skipped.';
+    return `${caution}Check that etcd responds and that its data disk has enough space on ${nodes}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. ${retry}`;
+  },
 };
 
 export function describeDefragmented(done: number, members: number): string {

@@ -194,5 +194,6 @@ function planRationale(input: StrategyInput, strategy: KubeletStrategy): string 
 function withFaultClass({ seen: { sentence, class: kind }, observation }: StrategyInput): string {
   if (kind === 'bootstrapRejected' && !platformOf(observation).credentials.keepsBootstrapKubeconfig)
     return `${sentence} (fault class: no bootstrap credential)`;
-  return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClasses[kind].name})`;
+  const faultClass = kind === undefined ? 'unknown' : kubeletClasses[kind].name;
+  return `${sentence} (fault class: ${faultClass})`;
 }

@@ -65,9 +65,9 @@ function servingOnly(cluster: string, node: string): PlanResult {
 }
 
 function changedParameters({ pins: before }: KubeletPlan, { pins: after }: KubeletPlan): string[] {
-  return [
-    ...(before.server === after.server ? [] : [`the API server address changed to ${after.server}`]),
-    ...(before.caSha256 === after.caSha256 ? [] : ['the CA changed']),
-    ...(before.bootstrapSha256 === after.bootstrapSha256 ? [] : ['the bootstrap kubeconfig changed']),
-  ];
+  const changes: string[] = [];
+  if (before.server !== after.server) changes.push(`the API server address changed to ${after.server}`);
+  if (before.caSha256 !== after.caSha256) changes.push('the CA changed');
+  if (before.bootstrapSha256 !== after.bootstrapSha256) changes.push('the bootstrap kubeconfig changed');
+  return changes;
 }

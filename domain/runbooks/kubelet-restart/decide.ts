@@ -176,7 +176,8 @@ function mastersFirst(left: InspectedNode, right: InspectedNode): number {
 
 function cordonedRefusal(stalled: InspectedNode[]): Refuse {
   const names = stalled.map(({ name }) => name);
-  const because = `${listOf(names)} ${names.length === 1 ? 'is' : 'are'} cordoned, so the stalled kubelet may be intentional`;
+  const verb = names.length === 1 ? 'is' : 'are';
+  const because = `${listOf(names)} ${verb} cordoned, so the stalled kubelet may be intentional`;
   return refuse('NodeCordoned', because, stalled.flatMap(evidenceOf));
 }
 

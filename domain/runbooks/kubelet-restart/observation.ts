@@ -34,8 +34,8 @@ export interface InspectedKubelet {
   /** The container runtime, probed the same way, and its unit name: `crio`, `containerd`. */
   runtime: { unit: string; state: 'answers' | 'silent' | 'stopped' };
   /**
-   * Which processes were unresponsive, and when. The node scripts take it back: if it is recent and the same processes
-   * time out again, they do not wait ten seconds for another probe.
+   * Which processes were unresponsive, and when. This value is passed back to the node scripts. If it is recent and the
+   * same processes time out again, the scripts do not wait ten seconds for a second probe.
    */
   hang?: string;
   /** Absent if the kubelet is not running. `stuckIn`: where its threads in uninterruptible sleep (state D) wait. */
@@ -76,10 +76,12 @@ function kubeletFacts(
 ): string[] {
   const { activeState, subState, result, startedAt = 'an unknown time' } = unit;
   const running = process ? `process in state ${process.state}, ${process.threads} threads` : 'no process';
+  const apiDetail = api.accepted === 'yes' && api.detail ? ` (${api.detail})` : '';
+  const readOnly = disk.writable ? '' : ', not writable';
   return [
     `kubelet on ${node}: ${activeState} (${subState}), result ${result}, started ${startedAt}; ${running}`,
     `port 10248: ${healthz}; ${runtime.unit}: ${runtime.state}`,
-    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}${api.accepted === 'yes' && api.detail ? ` (${api.detail})` : ''}`,
-    `${disk.path}: ${sizeOf(disk.freeBytes)} free${disk.writable ? '' : ', not writable'}`,
+    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}${apiDetail}`,
+    `${disk.path}: ${sizeOf(disk.freeBytes)} free${readOnly}`,
   ];
 }

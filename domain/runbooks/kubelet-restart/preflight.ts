@@ -67,7 +67,10 @@ const connectivityAdvice: Record<keyof ApiFaults, string> = {
   deadConnection: 'the connection closes immediately; check the network path between them',
 };
 
-/** A restarted kubelet that cannot reach the API server is no more useful than a hung one, unless the API needs it. */
+/**
+ * A restart does not help a kubelet that cannot reach the API server. The exception is a prior fault that keeps the
+ * kubelet from reporting, because repairing that fault needs a working kubelet.
+ */
 function checkApiConnectivity({ node, seen, priorFaults }: StalledNode): CheckResult {
   if (seen.api.accepted !== 'unknown' || priorFaults.cannotReport) return undefined;
   const { fault, detail } = seen.api;

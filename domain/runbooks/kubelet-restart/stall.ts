@@ -13,12 +13,13 @@ export function stallOf({ ready }: Pick<InspectedNode, 'ready'>, seen: Inspected
   const kubelet = kubeletFault(seen, ready);
   const { unit, state } = seen.runtime;
   if (kubelet === undefined && state === 'answers') return undefined;
-  // Without a certificate, the kubelet needs another runbook, which needs the runtime.
-  const isLeft = state !== 'answers' && seen.certificateFault !== undefined;
-  return {
-    ...(kubelet === undefined || isLeft ? {} : { kubelet }),
-    ...(state === 'answers' ? {} : { runtime: { unit, was: state === 'stopped' ? 'stopped' : 'hangs' } }),
-  };
+  // A kubelet without a certificate needs another runbook, which needs a working runtime. In that case, only the
+  // runtime is restarted.
+  const needsOtherRunbook = state !== 'answers' && seen.certificateFault !== undefined;
+  const stall: Stall = {};
+  if (kubelet !== undefined && !needsOtherRunbook) stall.kubelet = kubelet;
+  if (state !== 'answers') stall.runtime = { unit, was: state === 'stopped' ? 'stopped' : 'hangs' };
+  return stall;
 }
 
 function kubeletFault({ unit, healthz }: InspectedKubelet, ready: InspectedNode['ready']): Stall['kubelet'] {
@@ -36,12 +37,10 @@ export function restarted({ kubelet }: Stall): string {
 
 /** Has no final period, and stays the same as long as the fault does. */
 export function describeStall(node: string, { kubelet, runtime }: Stall): string {
-  const parts = [
-    ...(kubelet === undefined ? [] : [`the kubelet on ${node} ${kubeletDescriptions[kubelet]}`]),
-    ...(runtime === undefined
-      ? []
-      : [`the container runtime ${runtime.unit} on ${node} ${runtimeDescriptions[runtime.was]}`]),
-  ];
+  const parts: string[] = [];
+  if (kubelet !== undefined) parts.push(`the kubelet on ${node} ${kubeletDescriptions[kubelet]}`);
+  if (runtime !== undefined)
+    parts.push(`the container runtime ${runtime.unit} on ${node} ${runtimeDescriptions[runtime.was]}`);
   return parts.join(', and ');
 }
 

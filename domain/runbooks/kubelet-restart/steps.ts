@@ -36,8 +36,9 @@ const restartRuntime: KubeletRestartStep = {
   when: ({ pins }) => pins.stall.runtime !== undefined,
   text: ({ node, pins }) => {
     const { unit, was } = pins.stall.runtime!;
+    const verb = was === 'stopped' ? 'Start' : 'Restart';
     return {
-      sentence: `${was === 'stopped' ? 'Start' : 'Restart'} the container runtime (${unit}) on ${node}; its containers keep running`,
+      sentence: `${verb} the container runtime (${unit}) on ${node}; its containers keep running`,
       changes: {
         what: `${unit}.service`,
         from: was === 'stopped' ? 'stopped' : 'running but unresponsive',
@@ -80,7 +81,7 @@ const verify: KubeletRestartStep = {
   id: 'verify',
   title: ({ pins }) => verificationTitle(pins),
   text: ({ node, pins }) => ({
-    sentence: `${verificationTitle(pins)}: ${pins.cannotReport ? `the ${restarted(pins.stall)} on ${node} responds again` : `${node} is serving again and stays healthy`}`,
+    sentence: `${verificationTitle(pins)}: ${expectedResult(node, pins)}`,
     ...recordsOutcome(pins, '`healed`, once verification passes'),
     proof: pins.cannotReport
       ? 'it keeps responding for the soak time'
@@ -100,3 +101,9 @@ export const kubeletRestartSteps: readonly KubeletRestartStep[] = [
   restart,
   verify,
 ];
+
+function expectedResult(node: string, { cannotReport, stall }: KubeletRestartPlanInput['pins']): string {
+  return cannotReport
+    ? `the ${restarted(stall)} on ${node} responds again`
+    : `${node} is serving again and stays healthy`;
+}

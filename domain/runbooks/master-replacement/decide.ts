@@ -86,11 +86,12 @@ function buildPlan(
   const steps = planSteps(replacementOn(pins).steps, { pins }, node);
   const isVoter = member?.learner === false;
   const count = { voters: survivors.length + Number(isVoter), healthy: survivors.length };
+  const memberState = member ? 'its etcd member is still listed' : 'has no etcd member';
   return {
     runbook: 'MasterReplacement',
     cluster,
     target: node,
-    because: `${node} no longer runs a control plane, and ${member ? 'its etcd member is still listed' : 'has no etcd member'}.`,
+    because: `${node} no longer runs a control plane, and ${memberState}.`,
     steps,
     proof: steps.filter(({ id }) => id.startsWith('verify')).map(({ proof }) => proof),
     residualRisk: describeOutageRisk(count, isVoter ? 'remove' : 'removed'),

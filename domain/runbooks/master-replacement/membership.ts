@@ -9,9 +9,9 @@ import { refuse } from './refusals.ts';
 export interface Membership {
   clusterId: string;
   survivors: [MemberRef, ...MemberRef[]];
-  /** The old master's, if it is still listed. */
+  /** The old master's member, if it is still listed. */
   member?: EtcdMember;
-  /** The other masters that have none. */
+  /** The other masters that have no member. */
   remaining: string[];
   databaseBytes: number;
 }

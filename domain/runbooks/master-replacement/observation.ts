@@ -24,7 +24,7 @@ export interface OldMaster {
 
 export interface JoinObservation {
   source: Reading<JoinSource>;
-  /** Unknown if the source is. */
+  /** Unknown if `source` is unknown. */
   candidate: Reading<Candidate | UnconfirmedKey>;
 }
 
@@ -34,7 +34,7 @@ export interface JoinSource {
   settings: MasterSettings;
   /** The files to copy. */
   shared: string[];
-  /** Of those files and the manifests. */
+  /** The hash of the shared files and the manifests. */
   sha256: string;
   /** Whether its Node has the control plane taint. */
   isTainted: boolean;
@@ -46,9 +46,9 @@ export interface Candidate {
   name: string;
   entry: MasterEntry;
   machine: NewMachine;
-  /** Another Node has its name. */
+  /** Another Node already has this machine's name. */
   isNameTaken: boolean;
-  /** Its own ports, as seen from the source. */
+  /** The state of this machine's ports, as probed from the source master. */
   inbound: NewMachine['ports'];
 }
 

@@ -27,7 +27,10 @@ export interface JoinParameters extends ReplacementParameters, MachineParameters
 /** How long ReplacedMasterGuard watches the old address. */
 export const guardDays = 30;
 
-/** At the same address, the two machines could not both be on the network. */
+/**
+ * Whether ReplacedMasterGuard watches for the old machine. That is unnecessary if the new machine has the same address,
+ * because the two cannot both be on the network.
+ */
 export function isGuarded({
   old,
   machine,

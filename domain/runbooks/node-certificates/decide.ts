@@ -88,7 +88,8 @@ function notWaitingVerdict(
         evidence,
       )
     );
-  const because = `no kubelet ${request.node === undefined ? `in ${observation.cluster}` : `on ${request.node}`} is waiting for a certificate`;
+  const where = request.node === undefined ? `in ${observation.cluster}` : `on ${request.node}`;
+  const because = `no kubelet ${where} is waiting for a certificate`;
   return refuse('NothingAwaited', because, evidence);
 }
 
@@ -134,10 +135,10 @@ function evidenceOf(
     ...(notReady.length > 0
       ? [`not Ready, with no pending CSR: ${listOf(notReady.slice(0, maxShown).map(({ name }) => name))}`]
       : []),
-    ...strangers.map(
-      ({ because, count, examples }) =>
-        `ignored: ${csrCount(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
-    ),
+    ...strangers.map(({ because, count, examples }) => {
+      const ellipsis = count > examples.length ? ', …' : '';
+      return `ignored: ${csrCount(count)} ${because} (${examples.join(', ')}${ellipsis})`;
+    }),
   ].map((fact) => ({ fact, source }));
 }
 

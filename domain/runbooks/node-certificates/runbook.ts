@@ -39,7 +39,7 @@ export const nodeCertificates = defineRunbook({
       ...kubeletDowntime(pins),
       ...hostKeyWarning({ cluster, pins }),
     ].join(' '),
-    success: `Recovered when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`${platformOf(pins).cli} logs\` and \`${platformOf(pins).cli} exec\` work there.`,
+    success: describeSuccess({ cluster, target, pins }),
     afterwards: platformOf(pins).credentials.approvesServingCsrs
       ? 'If the cluster was not powered off, find out why the CSRs were not approved.'
       : 'Install an approver for kubelet serving CSRs, or they will wait again at the next rotation.',
@@ -62,4 +62,14 @@ function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly strin
     sentence: `The recoverable kubelets on ${target} have their certificates, and their nodes are serving. The others need manual attention.`,
     owed: { what: left.replace(/\.$/, ''), keptBy: `you, with "cpr recover ${cluster}"` },
   };
+}
+
+function describeSuccess({
+  cluster,
+  target,
+  pins,
+}: Pick<NodeCertificatePlan, 'cluster' | 'target' | 'pins'>): string {
+  const { cli } = platformOf(pins);
+  const subject = target === cluster ? 'the nodes are' : `${target} is`;
+  return `Recovered when ${subject} Ready, and \`${cli} logs\` and \`${cli} exec\` work there.`;
 }

@@ -24,7 +24,7 @@ const approveMasters: NodeCertificateStep = {
   title: 'Approve CSRs for masters',
   when: ({ pins }) => pins.masters.length > 0,
   text: ({ pins, pins: { masters } }) => ({
-    sentence: `Approve CSRs for masters, one at a time: the kubelet${masters.length === 1 ? '' : 's'} on ${listOf(masters)}`,
+    sentence: `Approve CSRs for masters, one at a time: ${theKubelets(masters)} on ${listOf(masters)}`,
     changes: changesOn(listOf(masters), pins),
     risk: 'irreversible',
     pointOfNoReturn: true,
@@ -44,14 +44,17 @@ const approveWorkers: NodeCertificateStep = {
   id: 'workers',
   title: 'Approve CSRs for worker nodes',
   when: ({ pins }) => pins.workers.length > 0,
-  text: ({ pins, pins: { masters, workers } }) => ({
-    sentence: `Approve CSRs for worker nodes${workers.length === 1 ? '' : `, ${workerConcurrency} at a time`}: the kubelet${workers.length === 1 ? '' : 's'} on ${shortListOf(workers)}`,
-    changes: masters.length === 0 ? changesOn(shortListOf(workers), pins) : sameAsMasters,
-    risk: 'irreversible',
-    ...(masters.length === 0 ? { pointOfNoReturn: true as const } : {}),
-    proof: 'each kubelet has picked up its certificates',
-    skipMeans: 'worker nodes that are still waiting get no certificates',
-  }),
+  text: ({ pins, pins: { masters, workers } }) => {
+    const batches = workers.length === 1 ? '' : `, ${workerConcurrency} at a time`;
+    return {
+      sentence: `Approve CSRs for worker nodes${batches}: ${theKubelets(workers)} on ${shortListOf(workers)}`,
+      changes: masters.length === 0 ? changesOn(shortListOf(workers), pins) : sameAsMasters,
+      risk: 'irreversible',
+      ...(masters.length === 0 ? { pointOfNoReturn: true as const } : {}),
+      proof: 'each kubelet has picked up its certificates',
+      skipMeans: 'worker nodes that are still waiting get no certificates',
+    };
+  },
   ...scripts,
 };
 
@@ -104,7 +107,8 @@ export function describeUnrecovered(left: ReadonlyMap<string, string>): string {
     .slice(0, maxReasonsShown)
     .map(([node, because]) => (because.includes(node) ? because : `${node}: ${because}`));
   const others = all.slice(maxReasonsShown).map(([node]) => node);
-  return `Still without certificates: ${[...reasons, ...(others.length > 0 ? [`also ${others.join(', ')}`] : [])].join('; ')}.`;
+  if (others.length > 0) reasons.push(`also ${others.join(', ')}`);
+  return `Still without certificates: ${reasons.join('; ')}.`;
 }
 
 const verify: NodeCertificateStep = {
@@ -127,4 +131,8 @@ export const certificateSteps: readonly NodeCertificateStep[] = [approveMasters,
 export function approvedElsewhere(target: string): ActivityResult {
   const sentence = `no kubelet on ${target} is still waiting for a certificate: the CSRs were approved outside this run`;
   return { changed: false, sentence, proofs: [sentence] };
+}
+
+function theKubelets(nodes: string[]): string {
+  return nodes.length === 1 ? 'the kubelet' : 'the kubelets';
 }

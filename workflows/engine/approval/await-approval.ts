@@ -33,11 +33,8 @@ export async function awaitApproval(
   for (;;) {
     if (run.state.phase !== 'waiting-for-approval') {
       const isApproved = hasApproval(run);
-      enterPhase(
-        run,
-        'waiting-for-approval',
-        `Approval request ${request.id} reopened: ${isApproved ? 'the first action was delayed' : 'its approvals are no longer valid'}`,
-      );
+      const why = isApproved ? 'the first action was delayed' : 'its approvals are no longer valid';
+      enterPhase(run, 'waiting-for-approval', `Approval request ${request.id} reopened: ${why}`);
       if (!isApproved) sendNotification(run, 'approval-needed', true);
     }
     const answer = await awaitResponse(planner, run, proposal, request);

@@ -10,8 +10,8 @@ import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { isAborted, logEvent, now, type Run } from '../run.ts';
 
 /**
- * `not`: there was no pause. `released`: there was one, possibly for hours, so earlier observations are stale.
- * `not-needed`: no action will follow, and recoveries may still be paused.
+ * `not`: recoveries were not paused. `released`: they were paused, possibly for hours, so earlier observations are
+ * stale. `not-needed`: the wait ended because no action will follow, and recoveries may still be paused.
  */
 export type Held = 'not' | 'released' | 'not-needed';
 

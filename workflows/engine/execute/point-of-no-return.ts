@@ -52,7 +52,7 @@ export function withdrawPlan(run: Run, verdict: Refuse, message = verdict.becaus
   return postpone(message);
 }
 
-/** For a wait that changes nothing, which an abort can therefore end at once. */
+/** Runs a wait that an abort can end immediately. Use it only for waits that change nothing. */
 export async function abortable<T>(run: Run, wait: () => Promise<T>): Promise<T> {
   const result = await unlessAborted(run, wait);
   if (!result) throw postpone('stopped while waiting');

@@ -93,7 +93,8 @@ async function processSignedMessage<S, A>(
   input: unknown,
 ): Promise<Received<A>> {
   const { what } = message;
-  const expected = `This ${what === 'vote' ? 'approval response' : `${what} request`} was not accepted.`;
+  const kind = what === 'vote' ? 'approval response' : `${what} request`;
+  const expected = `This ${kind} was not accepted.`;
   const checked = await verifySignature(receiver, what, input as Record<string, unknown>);
   if ('refused' in checked) return { ...checked, expected };
   // Another response, the deadline, a reset or a new plan may have intervened.

@@ -54,7 +54,8 @@ export async function observeDetails<Detail extends string>(
   { cluster, node, hangs }: Parameters<Activities['examineKubelets']>[0],
   timeouts: ActivityOptions = {},
 ): Promise<Details<Detail>> {
-  // The compiler cannot narrow `Details`. Every detailed observation takes a part of this one's input.
+  // The casts are needed because the compiler cannot narrow `Details`. Every detail activity accepts a subset of the
+  // input of `examineKubelets`, so that type represents all of them.
   if (detailActivity === undefined) return {} as Details<Detail>;
   const activity = clusterActivities(cluster).observe[detailActivity as 'examineKubelets'];
   const input = { cluster, ...ifDefined({ node }), ...(hangs && { hangs }) };

@@ -28,9 +28,10 @@ export const configureContainerd: Correction = {
       kind === 'cri-disabled'
         ? ' If a package replaced the file, settings such as registry mirrors stay lost.'
         : '';
+    const pods = driver ? ', the control plane pods' : '';
     return {
       action: `${edits} in ${file}`,
-      impact: `Restarts containerd${driver ? ', the control plane pods' : ''} and the kubelet.${lost}`,
+      impact: `Restarts containerd${pods} and the kubelet.${lost}`,
       files: [file],
       args: [...withHash(master, file), driver ?? 'unchanged'],
       changes: [{ what: file, from: withHash(master, file)[1], to: `edited to ${edits}` }],

@@ -4,7 +4,10 @@ import { addHost, configureContainerd, disableSwap, startUnits } from './host.ts
 import { removeFlag, resetCheckpoint, setNodeName, useNodeResolver } from './kubelet.ts';
 import { mountFile, moveCopies, removeGates } from './pods.ts';
 
-/** In the order of their steps. The name is first, because the other scripts refuse a machine with another one. */
+/**
+ * The corrections in the order of their steps. The node name comes first, because the other scripts refuse to run on a
+ * machine whose name does not match.
+ */
 export const corrections = [
   setNodeName,
   configureContainerd,

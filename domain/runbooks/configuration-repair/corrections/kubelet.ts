@@ -11,9 +11,10 @@ export const setNodeName: Correction = {
   plan(master, observation) {
     if (ofKind(master, observation, 'node-name-changed').length === 0) return undefined;
     const [what, from] = withHash(master, kubeadmFlagsFile);
+    const downtime = observation.masters.length === 1 ? ', which interrupts the API' : '';
     return {
       action: `set --hostname-override to the Node's name in ${what}`,
-      impact: `Restarts the kubelet and the control plane pods${observation.masters.length === 1 ? ', which interrupts the API' : ''}. The hostname stays as it is.`,
+      impact: `Restarts the kubelet and the control plane pods${downtime}. The hostname stays as it is.`,
       files: [what],
       args: [what, from],
       changes: [{ what, from, to: `with --hostname-override=${master.name}` }],

@@ -44,9 +44,10 @@ export const mountFile: Correction = {
     const programs = [...new Set(found.map(({ component }) => component))];
     const restarted = withDependents(programs).map((program) => programNames[program]);
     const flags = distinct('flag');
+    const takes = flags.length === 1 ? 'takes' : 'take';
     return {
       action: listOf([...new Set(found.map(({ path, file }) => `mount ${path} read-only in ${file}`))]),
-      impact: `Restarts ${listOf(['the kubelet', ...restarted])}, and ${listOf(flags)} ${flags.length === 1 ? 'takes' : 'take'} effect. Add the volume to extraVolumes in kubeadm's ConfigMap too, or the next upgrade removes it.`,
+      impact: `Restarts ${listOf(['the kubelet', ...restarted])}, and ${listOf(flags)} ${takes} effect. Add the volume to extraVolumes in kubeadm's ConfigMap too, or the next upgrade removes it.`,
       ...edit(
         master,
         ['mount-file', mounts.join(), programs.join(' ')],
@@ -67,9 +68,10 @@ export const moveCopies: Correction = {
     if (found.length === 0) return undefined;
     const files = found.flatMap(({ copies }) => copies);
     const pods = found.map(({ component }) => component);
+    const started = listOf(found.map(({ component, file }) => `${programNames[component]} from ${file}`));
     return {
       action: `move ${listOf(files)} to /var/lib/cpr-runbooks`,
-      impact: `Restarts the kubelet, which starts ${listOf(found.map(({ component, file }) => `${programNames[component]} from ${file}`))}.`,
+      impact: `Restarts the kubelet, which starts ${started}.`,
       files,
       args: [pods.join(' '), ...files.flatMap((file) => withHash(master, file).concat('none', 'missing'))],
       changes: files.map((file) => ({ what: file, from: withHash(master, file)[1], to: 'moved' })),

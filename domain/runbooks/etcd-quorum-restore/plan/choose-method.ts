@@ -55,7 +55,7 @@ export function chooseMethod(
   );
 }
 
-/** Stands in for a snapshot that is sent only if this dry run makes a plan. */
+/** Describes a snapshot that is not on the master yet. It is uploaded only if this dry run produces a plan. */
 function expectedSource(inspection: Inspection, { staged, node }: RecoveryRequest): SizedSource[] {
   const [reached] = mastersWhere(inspection, ({ name }) => name === node);
   if (!staged?.expected || reached === undefined) return [];
@@ -69,14 +69,16 @@ function asTheyAre(
   { way = 'as-they-are', intact = [] }: RestoreChoices,
 ): ChosenMethod | QuorumPreflightFailure {
   const nodes = quorum.map(({ master }) => master.name);
-  const readable = `the data on ${listOf(nodes)} is readable${inspection.masters.length === 1 ? '' : ' and can form a quorum'}`;
+  const andQuorum = inspection.masters.length === 1 ? '' : ' and can form a quorum';
+  const readable = `the data on ${listOf(nodes)} is readable${andQuorum}`;
   if (way !== 'as-they-are')
     return ['NothingNeedsLosing', `${readable}, so a method that loses writes is not allowed`];
+  const diagnosis =
+    nodes.length > 1
+      ? 'these members are just failing to start or to reach each other'
+      : 'the member is just failing to start';
   if (quorum.every((history) => isInPlace(history) && history.master.manifest === 'in-place'))
-    return [
-      'NothingNeedsLosing',
-      `${readable}; ${nodes.length > 1 ? 'these members are just failing to start or to reach each other' : 'the member is just failing to start'}`,
-    ];
+    return ['NothingNeedsLosing', `${readable}; ${diagnosis}`];
   const stopped = quorum.filter((history) => !isRunning(history)).map(({ master }) => master.name);
   const doubtful = stopped.filter((name) => !intact.includes(name));
   if (doubtful.length > 0)

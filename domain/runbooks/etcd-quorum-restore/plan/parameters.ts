@@ -66,7 +66,7 @@ export function masterCount({ hosts }: QuorumParameters): number {
   return Object.keys(hosts).length;
 }
 
-/** The API servers whose cache comes from other data. */
+/** The API servers that must restart, because their cache was filled from different data. */
 export function restartedApiServers(params: QuorumParameters): string[] {
   const { restore, first, empty = [] } = params;
   return restore && platformOf(params).members.apiServerUsesLocalMember
@@ -80,7 +80,7 @@ export function joining(params: QuorumParameters): string[] {
   return restore ? fenced.filter((node) => node !== first && !joiningLater(params).includes(node)) : [];
 }
 
-/** Left to OldMemberGuard. */
+/** The masters that OldMemberGuard adds after the run. */
 export function joiningLater(params: QuorumParameters): string[] {
   const { restore, silent, first, unauthenticated = [] } = params;
   const unreported = restoreOn(params)

@@ -21,15 +21,18 @@ export function whyThisSource(source: Source, all: Source[], masters: number): s
   const why = isBest
     ? reasons[source.way]
     : 'Instead of the source with the least data loss, this run was asked to use';
+  const label = isBest ? 'Alternative' : 'Least data loss';
   const besides = other
-    ? ` ${isBest ? 'Alternative' : 'Least data loss'}: --way ${other.way} --node ${other.node}, at ${progressText(other)}.`
+    ? ` ${label}: --way ${other.way} --node ${other.node}, at ${progressText(other)}.`
     : '';
   return `${whyRestore(all, masters)} ${why} ${sourceText(source)}.${besides}`;
 }
 
 function whyRestore(all: Source[], masters: number): string {
   if (all[0]?.way === 'database')
-    return `${masters > 1 ? 'Too few members can start from their' : 'The only member cannot start from its'} files.`;
+    return masters > 1
+      ? 'Too few members can start from their files.'
+      : 'The only member cannot start from its files.';
   return masters > 1 ? 'Too few members still have their data.' : 'The only member has no usable data.';
 }
 
@@ -46,12 +49,10 @@ function knownLossText(source: Source, lastSeen: QuorumParameters['lastSeen']): 
     source.way === 'copy'
       ? [', plus later entries committed in its log', 'the rest of that log, and ']
       : ['', ''];
-  const laterWrites = [
-    ...(lastSeen.revision > source.revision ? [`revision ${lastSeen.revision}`] : []),
-    ...(lastSeen.until !== undefined && lastSeen.until > (source.until ?? '')
-      ? [timeText(lastSeen.until)]
-      : []),
-  ];
+  const laterWrites: string[] = [];
+  if (lastSeen.revision > source.revision) laterWrites.push(`revision ${lastSeen.revision}`);
+  if (lastSeen.until !== undefined && lastSeen.until > (source.until ?? ''))
+    laterWrites.push(timeText(lastSeen.until));
   // Without its WAL, a database looks like the newest data even if it is not.
   const none = source.way === 'database' ? '' : ' The reachable masters report no later write.';
   const end =
@@ -83,21 +84,20 @@ export function inWords(params: QuorumParameters): string {
 /** Facts that cpr cannot verify, which approvers confirm by approving. */
 export function confirmations({ silent, off, intact, restore, alarms }: QuorumParameters): string[] {
   const unconfirmed = silent.filter((node) => !off.includes(node));
-  return [
-    ...unconfirmed.map((node) => `${node} is unreachable and may have newer data.`),
-    ...(restore && unconfirmed.length > 0
-      ? [`If you can, bring ${listOf(unconfirmed)} back first: that may avoid the data loss.`]
-      : []),
-    ...(off.length > 0
-      ? [`By approving, you confirm that these machines are powered off and will stay off: ${listOf(off)}.`]
-      : []),
-    ...(restore && alarms?.includes('CORRUPT')
-      ? ['By approving, you accept data that has the CORRUPT alarm. The alarm will be disarmed.']
-      : []),
-    ...(intact.length > 0
-      ? [`By approving, you confirm that the data on ${listOf(intact)} was not reverted to an older state.`]
-      : []),
-  ];
+  const sentences = unconfirmed.map((node) => `${node} is unreachable and may have newer data.`);
+  if (restore && unconfirmed.length > 0)
+    sentences.push(`If you can, bring ${listOf(unconfirmed)} back first: that may avoid the data loss.`);
+  if (off.length > 0)
+    sentences.push(
+      `By approving, you confirm that these machines are powered off and will stay off: ${listOf(off)}.`,
+    );
+  if (restore && alarms?.includes('CORRUPT'))
+    sentences.push('By approving, you accept data that has the CORRUPT alarm. The alarm will be disarmed.');
+  if (intact.length > 0)
+    sentences.push(
+      `By approving, you confirm that the data on ${listOf(intact)} was not reverted to an older state.`,
+    );
+  return sentences;
 }
 
 /** Other faults and unknowns that approvers need to know about. */

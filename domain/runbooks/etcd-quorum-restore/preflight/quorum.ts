@@ -37,7 +37,10 @@ export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailur
   ];
 }
 
-/** An unreachable quorum looks like the other side of a partition. Fewer accept no writes unless restored. */
+/**
+ * If the unreachable masters could form a quorum, they may be serving on the other side of a network partition. Fewer
+ * masters than that cannot accept writes, unless a cluster was restored on them.
+ */
 export function checkUnreachableMasters(
   inspection: Inspection,
   off: string[],
@@ -70,7 +73,9 @@ export function checkUnreachableMasters(
   ];
 }
 
-/** Five masters may have fewer members. Unless the readable data shows that they do not, three are assumed. */
+/**
+ * A cluster with five masters may have fewer than five members. Three are assumed, unless the readable data lists more.
+ */
 function fewestVoters(inspection: Inspection): number {
   const listed = reachedIn(inspection).flatMap(
     (master) => ownDirectory(master)?.database?.members.length ?? [],

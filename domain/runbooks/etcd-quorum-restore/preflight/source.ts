@@ -7,7 +7,10 @@ import { sourceText } from '../plan/text.ts';
 import type { QuorumPreflightFailure } from '../refusals.ts';
 import type { SizedSource } from '../sources.ts';
 
-/** Data that cannot be ranked is restored only if a person chose it. Old members that form a quorum rank it themselves. */
+/**
+ * If the data cannot be ranked, it is restored only from a source that a person chose. `as-they-are` needs no ranking,
+ * because the old members elect the one with the newest log themselves.
+ */
 export function checkComparable(
   inspection: Inspection,
   request: RecoveryRequest,

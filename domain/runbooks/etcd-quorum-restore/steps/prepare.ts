@@ -65,19 +65,27 @@ export const fence: QuorumStep = {
   id: 'fence',
   title: 'Stop etcd and quarantine the old data',
   when: ({ pins }) => pins.fenced.length > 0,
-  text: ({ pins, pins: { fenced } }) => ({
-    sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
-    changes: fenced.map((node) => ({
-      what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
-      from: 'in place, if they exist',
-      to: `in ${quarantineDirectory(pins, node)}${platformOf(pins).members.startsWithoutData ? '; the kubelet is restarted, so that it cannot start etcd again' : ''}`,
-    })),
-    undo: `move the data and manifests back${platformOf(pins).members.startsWithoutData ? '; etcd stays stopped on a master without data' : ''}`,
-    proof:
-      masterCount(pins) === 1
-        ? 'the master has no data directory and no listening etcd'
-        : 'none of these masters has a data directory or a listening etcd',
-  }),
+  text: ({ pins, pins: { fenced } }) => {
+    const kubeletRestart = platformOf(pins).members.startsWithoutData
+      ? '; the kubelet is restarted, so that it cannot start etcd again'
+      : '';
+    const staysStopped = platformOf(pins).members.startsWithoutData
+      ? '; etcd stays stopped on a master without data'
+      : '';
+    return {
+      sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
+      changes: fenced.map((node) => ({
+        what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
+        from: 'in place, if they exist',
+        to: `in ${quarantineDirectory(pins, node)}${kubeletRestart}`,
+      })),
+      undo: `move the data and manifests back${staysStopped}`,
+      proof:
+        masterCount(pins) === 1
+          ? 'the master has no data directory and no listening etcd'
+          : 'none of these masters has a data directory or a listening etcd',
+    };
+  },
   script: 'fence-etcd.sh',
   alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
   advice: () =>

@@ -43,22 +43,25 @@ export const startMembers: QuorumStep = {
   id: 'start-members',
   title: ({ pins }) => `Start etcd on ${listOf(membersAtEnd(pins))}`,
   when: ({ pins }) => pins.restore === undefined,
-  text: ({ pins }) => ({
-    sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
-    changes: {
-      what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
-      from: masterCount(pins) === 1 ? 'stopped' : 'no quorum',
-      to: [
-        `${masterCount(pins) === 1 ? 'running' : 'quorum'}; a quarantined directory is started from a copy.`,
-        lossText(pins),
-        ...confirmations(pins),
-      ].join(' '),
-    },
-    risk: 'break-glass',
-    pointOfNoReturn: true,
-    proof:
-      'immediately before the start, no member has a leader or has accepted a write since the plan was made',
-  }),
+  text: ({ pins }) => {
+    const running = masterCount(pins) === 1 ? 'running' : 'quorum';
+    return {
+      sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
+      changes: {
+        what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
+        from: masterCount(pins) === 1 ? 'stopped' : 'no quorum',
+        to: [
+          `${running}; a quarantined directory is started from a copy.`,
+          lossText(pins),
+          ...confirmations(pins),
+        ].join(' '),
+      },
+      risk: 'break-glass',
+      pointOfNoReturn: true,
+      proof:
+        'immediately before the start, no member has a leader or has accepted a write since the plan was made',
+    };
+  },
   script: 'start-etcd.sh',
   advice,
 };
@@ -66,26 +69,30 @@ export const startMembers: QuorumStep = {
 export const api: QuorumStep = {
   id: 'api',
   title: 'Wait for the API',
-  text: ({ pins }) => ({
-    sentence: 'Wait for the API to respond and for etcd to have a leader',
-    changes: [
-      {
-        what: `failed containers of ${restoreOn(pins).controlPlaneContainers}`,
-        from: 'in restart backoff, which can take minutes',
-        to: 'removed, so that the kubelet skips the backoff',
-      },
-      ...restartedApiServers(pins).map((node) => ({
-        what: `kube-apiserver on ${node}`,
-        from: 'caching the old data',
-        to: 'restarted',
-      })),
-    ],
-    undo: `not needed: ${restartedApiServers(pins).length > 0 ? 'other ' : ''}running containers are not affected`,
-    proof:
-      remainingAlarms(pins).length > 0
-        ? 'etcd has a leader'
-        : `the API serves a read ${masterCount(pins) === 1 ? 'from etcd' : 'that requires quorum'}, and etcd commits writes without an alarm`,
-  }),
+  text: ({ pins }) => {
+    const other = restartedApiServers(pins).length > 0 ? 'other ' : '';
+    const read = masterCount(pins) === 1 ? 'from etcd' : 'that requires quorum';
+    return {
+      sentence: 'Wait for the API to respond and for etcd to have a leader',
+      changes: [
+        {
+          what: `failed containers of ${restoreOn(pins).controlPlaneContainers}`,
+          from: 'in restart backoff, which can take minutes',
+          to: 'removed, so that the kubelet skips the backoff',
+        },
+        ...restartedApiServers(pins).map((node) => ({
+          what: `kube-apiserver on ${node}`,
+          from: 'caching the old data',
+          to: 'restarted',
+        })),
+      ],
+      undo: `not needed: ${other}running containers are not affected`,
+      proof:
+        remainingAlarms(pins).length > 0
+          ? 'etcd has a leader'
+          : `the API serves a read ${read}, and etcd commits writes without an alarm`,
+    };
+  },
   script: 'wake-control-plane.sh',
   advice: ({ pins: { first } }) =>
     `Do not move any old data back. On ${first}, check etcd and then kube-apiserver with \`crictl logs\`, and retry. If the API rejects the cpr credential, the restored data predates it: run \`cpr setup\` again.`,
@@ -95,23 +102,26 @@ export const join: QuorumStep = {
   id: 'join',
   title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
   when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === join.id,
-  text: ({ pins }) => ({
-    sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
-    changes: [
-      ...joining(pins).map((node) => ({
-        what: `etcd on ${node}`,
-        from: 'no manifest, no data',
-        to: 'a learner, promoted as soon as it has caught up',
-      })),
-      {
-        what: `${overrideKey} and forceRedeploymentReason of etcds/cluster`,
-        from: 'current values',
-        to: 'set only if a master needs a new revision; the override is temporary and lasts until that revision exists',
-      },
-    ],
-    undo: 'not needed: the members stay, and a watchdog reverts the override',
-    proof: `${pins.first} lists each of them as a voter`,
-  }),
+  text: ({ pins }) => {
+    const inTurn = joining(pins).length > 1 ? ', one at a time' : '';
+    return {
+      sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${inTurn}`,
+      changes: [
+        ...joining(pins).map((node) => ({
+          what: `etcd on ${node}`,
+          from: 'no manifest, no data',
+          to: 'a learner, promoted as soon as it has caught up',
+        })),
+        {
+          what: `${overrideKey} and forceRedeploymentReason of etcds/cluster`,
+          from: 'current values',
+          to: 'set only if a master needs a new revision; the override is temporary and lasts until that revision exists',
+        },
+      ],
+      undo: 'not needed: the members stay, and a watchdog reverts the override',
+      proof: `${pins.first} lists each of them as a voter`,
+    };
+  },
   script: 'release-etcd.sh',
   alsoRuns: ['promote-learner.sh', 'wake-control-plane.sh'],
   advice: ({ pins: { first } }) =>

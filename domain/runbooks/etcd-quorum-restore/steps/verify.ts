@@ -13,11 +13,14 @@ export const verifyServing: QuorumStep = {
   id: 'verify-serving',
   title: 'Verify that API servers and controllers match etcd',
   when: ({ pins }) => remainingAlarms(pins).length === 0,
-  text: ({ pins }) => ({
-    sentence: `Verify that API servers and controllers match etcd${masterCount(pins) === 1 ? '' : ', and that all members agree'}`,
-    undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
-    proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(pins).layout.adminKubeconfigName}`,
-  }),
+  text: ({ pins }) => {
+    const andMembers = masterCount(pins) === 1 ? '' : ', and that all members agree';
+    return {
+      sentence: `Verify that API servers and controllers match etcd${andMembers}`,
+      undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
+      proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(pins).layout.adminKubeconfigName}`,
+    };
+  },
   script: 'compare-api.sh',
   alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
   verifies: true,
@@ -25,7 +28,7 @@ export const verifyServing: QuorumStep = {
     'If an API server differs from etcd, find and stop any old member that is still running. Then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or controllers do not react, run `cpr diagnose` to find out why.',
 };
 
-/** The previous step says all there is to say about a single member. */
+/** A single member needs no separate check, because `verify-serving` already covers it. */
 export function verifiesMembers(params: QuorumParameters): boolean {
   return endsHealthy(params) && masterCount(params) > 1;
 }

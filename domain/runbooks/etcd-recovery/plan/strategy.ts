@@ -41,7 +41,10 @@ export function needsOverride({ cause }: Fault, rollOut: Rollout): boolean {
   return rollOut.state === 'settled' || cause !== 'address-changed';
 }
 
-/** A pod that waits for its member also archives old data itself. Any other is stopped before its member is removed. */
+/**
+ * An etcd pod that waits until its member is added also archives the old data itself. Any other pod must be stopped,
+ * and its data quarantined, before its member is removed.
+ */
 export function needsQuarantine(fault: Fault, { master }: MemberState, on: OnPlatform): boolean {
   if (fault.cause === 'data-corrupt' || platformOf(on).members.startsWithoutData) return true;
   return fault.cause === 'not-rejoined' && (valueOf(master.host)?.data.faults.length ?? 0) > 0;

@@ -45,7 +45,10 @@ export function checkTargetNode({ master }: MemberState, on: OnPlatform): EtcdPr
     : preflightFailure('KubeletNotAuthenticated', `the kubelet on ${name} does not authenticate`, [fact]);
 }
 
-/** For a Node that is NotReady because of its member. Static pods need only a running kubelet. */
+/**
+ * Used where the Node can be NotReady only because its member has failed. Static pods need only a running kubelet, so
+ * the Ready condition is ignored.
+ */
 function checkKubeletResponds({ name, host }: MemberState['master']): EtcdPreflightFailure | undefined {
   if (valueOf(host)?.kubeletResponds) return undefined;
   const fact = factOf(host, `kubelet on ${name}`, () => 'no response on port 10248');
@@ -120,7 +123,9 @@ export function checkMachine(
     );
   }
   if (!seen.deleting && seen.quorumHook) return undefined;
-  const fact = `Machine ${seen.name}: phase ${seen.phase}, ${seen.deleting ? 'being deleted' : 'not being deleted'}, preDrain hook EtcdQuorumOperator ${seen.quorumHook ? 'present' : 'absent'}`;
+  const deletion = seen.deleting ? 'being deleted' : 'not being deleted';
+  const hook = seen.quorumHook ? 'present' : 'absent';
+  const fact = `Machine ${seen.name}: phase ${seen.phase}, ${deletion}, preDrain hook EtcdQuorumOperator ${hook}`;
   return preflightFailure(
     'MachineUnfit',
     `the operator would not add a member for ${name}: its Machine is not eligible`,

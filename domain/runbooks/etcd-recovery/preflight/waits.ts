@@ -61,7 +61,8 @@ export function rolloutWait(assessment: Assessment, policy: EtcdPolicy): Wait | 
     { fact: `etcd operator rollout at ${rollOut.position}`, source: observation.operator.source },
   ];
   const keepWaiting = seenMs(assessment) < policy.patienceMs;
-  const because = `the etcd operator is rolling out a revision${keepWaiting ? '' : ', and the rollout has not finished in time'}`;
+  const overdue = keepWaiting ? '' : ', and the rollout has not finished in time';
+  const because = `the etcd operator is rolling out a revision${overdue}`;
   return (keepWaiting ? wait : refuse)('RollOutInProgress', because, evidence);
 }
 

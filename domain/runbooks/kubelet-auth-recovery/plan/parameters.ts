@@ -24,7 +24,10 @@ export interface KubeletParameters extends RunParameters, PriorFaults, OnSingleN
   kept?: FileWithHash;
   /** signWithLocalCa: the CA certificate, and the hash of the kubelet's kubeconfig or `missing`. */
   signing?: { issuer: FileWithHash; kubeconfigSha256: string };
-  /** signWithLocalCa: the kubelet does not work at all, so any sign of life after the certificate is installed is due to it. */
+  /**
+   * signWithLocalCa: the kubelet does not work at all, so any activity after the certificate is installed shows that
+   * the certificate works.
+   */
   wasDown?: true;
   /** SHA-256 of a readable client certificate file that the restart quarantines. */
   unusable?: string;

@@ -32,18 +32,20 @@ function successCriteria({ pins }: KubeletPlanInput): string[] {
         'etcd and the API server are healthy on this master',
       ];
   if (strategyOf(pins) === 'adminKubeconfig') return serving;
-  return [
-    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName})${pins.cannotReport ? '' : ', and the API server authenticates it as that identity'}`,
+  const andAuthenticated = pins.cannotReport ? '' : ', and the API server authenticates it as that identity';
+  const criteria = [
+    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName})${andAuthenticated}`,
     `the kubeconfig is canonical and points to ${pins.server}`,
     ...serving,
-    ...(pins.bootstrapOwed || !platformOf(pins).credentials.keepsBootstrapKubeconfig
-      ? []
-      : ['the bootstrap kubeconfig is accepted and its credential does not expire']),
-    'no temporary credential or system:masters certificate remains',
-    ...(pins.platform
-      ? ['the operators are stable: guard pods ready, revisions equal, nothing degraded, metal3 available']
-      : []),
   ];
+  if (!pins.bootstrapOwed && platformOf(pins).credentials.keepsBootstrapKubeconfig)
+    criteria.push('the bootstrap kubeconfig is accepted and its credential does not expire');
+  criteria.push('no temporary credential or system:masters certificate remains');
+  if (pins.platform)
+    criteria.push(
+      'the operators are stable: guard pods ready, revisions equal, nothing degraded, metal3 available',
+    );
+  return criteria;
 }
 
 function residualRiskOf(input: KubeletPlanInput): string[] {
@@ -87,6 +89,7 @@ export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPl
   const served = pins.cannotReport
     ? `the kubelet on ${target} runs with a valid certificate`
     : `${target} is Ready and its pods are running again`;
+  const andOperators = platform ? ', and no operator is degraded' : '';
   return {
     title:
       strategy === 'removeAdmin'
@@ -108,7 +111,7 @@ export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPl
     success:
       strategy === 'adminKubeconfig'
         ? `Service is restored when ${served}; cluster-admin must still be removed afterwards.`
-        : `Recovered when ${served}${platform ? ', and no operator is degraded' : ''}.`,
+        : `Recovered when ${served}${andOperators}.`,
     afterwards:
       strategy === 'removeAdmin'
         ? 'Find out who gave the kubelet cluster-admin.'

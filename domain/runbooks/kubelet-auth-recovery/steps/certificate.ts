@@ -99,8 +99,8 @@ export const installCertificate: KubeletStep = {
 };
 
 /**
- * The point of no return, with the checks of a restart: a kubelet without a certificate exits every ten seconds, so it
- * starts by itself as soon as it has one.
+ * This step is the point of no return, and has the same checks as a restart. A kubelet without a certificate exits
+ * every ten seconds, so it starts by itself as soon as it has one.
  */
 export const signCertificate: KubeletStep = {
   id: 'sign-certificate',

@@ -9,12 +9,16 @@ import { strategyOf } from '../strategies/strategy.ts';
 export const verify: KubeletStep = {
   id: 'verify',
   title: ({ pins }) => verificationTitle(pins),
-  text: ({ node, pins }) => ({
-    sentence: `${verificationTitle(pins)}: ${node} has its own identity again${pins.cannotReport ? '' : ' and stays healthy'}`,
-    proof: pins.cannotReport
-      ? 'the certificate and kubeconfig are valid, and the kubelet responds, for the soak time'
-      : `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
-  }),
+  text: ({ node, pins }) => {
+    const andHealthy = pins.cannotReport ? '' : ' and stays healthy';
+    const etcd = pins.etcdWasUnhealthy ? '' : ', etcd';
+    return {
+      sentence: `${verificationTitle(pins)}: ${node} has its own identity again${andHealthy}`,
+      proof: pins.cannotReport
+        ? 'the certificate and kubeconfig are valid, and the kubelet responds, for the soak time'
+        : `identity, kubeconfig, Lease, Ready, every mirror pod${etcd} and API server, all stable for the soak time`,
+    };
+  },
   script: 'observe-kubelet.sh',
   verifies: true,
   advice: ({ target }, errorType) =>
@@ -52,18 +56,24 @@ export const verifyCredentialsFinalized: KubeletStep = {
 
 function bootstrapCriterion(params: KubeletParameters): string {
   if (!platformOf(params).credentials.keepsBootstrapKubeconfig) return '';
-  return `the bootstrap kubeconfig ${params.bootstrapOwed ? 'needs follow-up and is not checked' : 'is long-lived'}; `;
+  const state = params.bootstrapOwed ? 'needs follow-up and is not checked' : 'is long-lived';
+  return `the bootstrap kubeconfig ${state}; `;
 }
 
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',
   title: 'Verify that the operators are healthy',
   when: ({ pins }) => pins.platform === true,
-  text: ({ node, pins: { unwellBefore } }) => ({
-    sentence: `Verify that the operators are healthy after the recovery of ${node}`,
-    proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)` : ''}, metal3 available`,
-    skipMeans: 'the node has its own identity again, but you must check the operators manually.',
-  }),
+  text: ({ node, pins: { unwellBefore } }) => {
+    const exceptions = unwellBefore
+      ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)`
+      : '';
+    return {
+      sentence: `Verify that the operators are healthy after the recovery of ${node}`,
+      proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${exceptions}, metal3 available`,
+      skipMeans: 'the node has its own identity again, but you must check the operators manually.',
+    };
+  },
   verifies: true,
 };
 

@@ -65,7 +65,10 @@ export type KubeletStrategy = keyof typeof kubeletStrategies;
 
 export type StrategyCode = (typeof kubeletStrategies)[KubeletStrategy]['code'];
 
-/** Plans store the strategy's code under the key `rung`. Those of the first release have none, and only one strategy. */
+/**
+ * Plans store the strategy's code under the key `rung`. Plans from the first release lack that key, because that
+ * release had only one strategy.
+ */
 export function strategyOf({ rung = 'R2b' }: { rung?: StrategyCode | undefined }): KubeletStrategy {
   const strategies = Object.keys(kubeletStrategies) as KubeletStrategy[];
   return strategies.find((strategy) => kubeletStrategies[strategy].code === rung)!;

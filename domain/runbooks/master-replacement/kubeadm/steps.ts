@@ -67,7 +67,7 @@ const recordMaster: JoinStep = {
     changes: {
       what: isRescue ? "this rescue's state" : 'the inventory',
       from: `${target.node} at ${old.entry.address}`,
-      to: `${name} at ${entry.address}${entry.hostKey ? `, host key ${entry.hostKey}` : ''}`,
+      to: `${name} at ${describeEntry(entry)}`,
     },
     undo: 'not needed: a later run continues with this machine',
     proof: 'the worker uses the new entry',
@@ -135,3 +135,7 @@ export const joinSteps: readonly JoinStep[] = [
   verify,
   resumeRemediators,
 ];
+
+function describeEntry({ address, hostKey }: JoinParameters['machine']['entry']): string {
+  return hostKey ? `${address}, host key ${hostKey}` : address;
+}

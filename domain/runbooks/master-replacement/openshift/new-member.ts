@@ -13,7 +13,7 @@ import {
 } from '../../../run/postconditions/postcondition.ts';
 import { goalOf, type NewNodeInput } from './parameters.ts';
 
-/** Nothing here is read on the new master, whose host key nobody has confirmed. */
+/** None of this is read on the new master, because nobody has confirmed its SSH host key. */
 
 export interface OperatorNeeds {
   /** Certificates of the old machine, which the operator does not renew during a rollout. */
@@ -23,8 +23,9 @@ export interface OperatorNeeds {
 }
 
 /**
- * What keeps the operator from adding the member, or why that is unknown. Both cases need a reused name. Otherwise the
- * new Node starts at revision 0, which counts as a rollout and so opens the quorum guard.
+ * Returns what keeps the operator from adding the member, or a sentence on why that is unknown. Both obstacles occur
+ * only if the new Node reuses the old name. A Node with a new name starts at revision 0, which the operator treats as a
+ * rollout in progress, so the quorum guard does not block it.
  */
 export function operatorNeeds(observation: EtcdObservation, input: NewNodeInput): OperatorNeeds | string {
   const { masters, operator, at } = observation;

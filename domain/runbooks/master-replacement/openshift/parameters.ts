@@ -34,7 +34,10 @@ export function goalOf({
   };
 }
 
-/** Never has a host key. `sshHost` stays only with the name, because it may select the key in known_hosts. */
+/**
+ * The new master's inventory entry, which never has a host key. `sshHost` is kept only if the name is unchanged,
+ * because it may select the key in known_hosts.
+ */
 export function entryOf({ pins: { old, target }, node: { name, internalIps } }: NewNodeInput): MasterEntry {
   const { address, apiPort, sshHost } = old.entry;
   return {

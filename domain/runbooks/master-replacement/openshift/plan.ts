@@ -60,7 +60,10 @@ function unreadIn({ provision, operator, version, topology, masters }: Replaceme
   ]);
 }
 
-/** The operator's rollout stops at any dead master, and a new Node could be meant for either of two. */
+/**
+ * Only one master may be missing. The operator's rollout stops at any dead master, and with two missing it would be
+ * unclear which of them a new Node replaces.
+ */
 function checkMasters(registered: Registered, common: Common): Refuse | undefined {
   const { remaining, survivors, target } = common;
   if (remaining.length > 0 || survivors.length < 2)
@@ -97,7 +100,7 @@ function deferToMachineSet(
     : { ...refusal, handOver: `Run \`${ocMachineApi} delete machine ${machine}\`. ${refusal.handOver}` };
 }
 
-/** Whatever waits only for the dead master is no obstacle, because it would never finish. */
+/** A rollout or remediation that concerns only the dead master is ignored, because it would never finish. */
 function checkPlatform(observation: ReplacementObservation, { target }: Common): Refuse | undefined {
   const { operator } = observation;
   const masters = observation.masters.filter(({ name }) => name !== target.node);

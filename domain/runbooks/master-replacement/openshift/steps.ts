@@ -47,13 +47,19 @@ const awaitDeletion: ProvisionStep = {
   id: 'await-deletion',
   title: 'Wait for you to delete the old master',
   verifies: true,
-  text: ({ pins: { target, oldMachine } }) => ({
-    sentence: `Wait for you to delete the old master: ${oldMachine ? `Machine ${oldMachine.name} and ` : ''}Node ${target.node}`,
-    proof: 'the old Node and its Machine are gone',
-  }),
+  text: ({ pins: { target, oldMachine } }) => {
+    const machine = oldMachine ? `Machine ${oldMachine.name} and ` : '';
+    return {
+      sentence: `Wait for you to delete the old master: ${machine}Node ${target.node}`,
+      proof: 'the old Node and its Machine are gone',
+    };
+  },
 };
 
-/** Later than in the vendor's procedure, because the operator recreates them while the Node exists. */
+/**
+ * This step comes later than in the vendor's procedure, because the operator recreates the Secrets while the Node
+ * exists.
+ */
 const deleteSecrets: ProvisionStep = {
   id: 'delete-secrets',
   title: "Delete the old member's Secrets",

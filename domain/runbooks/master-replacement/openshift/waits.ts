@@ -4,7 +4,7 @@ import { listOf } from '../../../text.ts';
 import type { NamedNode, Registered } from './observation.ts';
 import type { ProvisionParameters } from './parameters.ts';
 
-/** The two waits for a person. Objects are compared by UID, because their replacements may have the same names. */
+/** The two steps that wait for a person. Objects are compared by UID, because replacements may reuse their names. */
 
 export type Progress<T> = { done: T } | { waiting: WaitText[] };
 
@@ -16,7 +16,7 @@ export function checkOldNodeGone(
 ): Progress<true> {
   const node = nodes.find(({ uid }) => uid === old.uid);
   const machine = machines.find(({ uid }) => uid === oldMachine?.uid);
-  // The operator adds a master that returns, and deleting its Machine would then destroy a member.
+  // If the old master returns, the operator adds its member again. Deleting its Machine would then destroy that member.
   if (node?.ready === 'True')
     return {
       waiting: [
