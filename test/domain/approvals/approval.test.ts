@@ -49,13 +49,10 @@ test('approvals given under different rules are not valid', () => {
   assert.equal(rulesChanged(open, verdict.plan, approvalRequest()), undefined);
   assert.match(
     rulesChanged({ ...open, approvals: 'signed' }, verdict.plan, approvalRequest()) ?? '',
-    /approval mode changed from open to signed/,
+    /from open to signed/,
   );
   const more = { ...open, votes: { ...open.votes, irreversible: 2 } };
-  assert.match(
-    rulesChanged(more, verdict.plan, approvalRequest()) ?? '',
-    /required approvals changed from 1 to 2/,
-  );
+  assert.match(rulesChanged(more, verdict.plan, approvalRequest()) ?? '', /from 1 to 2/);
 });
 
 test('a request stays open until it is approved, rejected or expired; a timeout never approves it', () => {

@@ -209,7 +209,7 @@ test('an abort after the restart is refused with advice and, if a step is blocke
   const state = { ...restarted, node: 'master-1', blocked: retryOnly };
   const result = validateAbort(abort, state, now);
   assert.ok('refused' in result);
-  assert.match(result.sentence, /kubelet on master-1 has already been restarted.*retry/s);
+  assert.match(result.sentence, /master-1.*restarted.*retry/s);
   assert.equal(result.expected, resolvePayload(retryOnly));
 });
 

@@ -220,7 +220,7 @@ describe('Reverting an override', () => {
     const object = withoutKey(set(etcd()));
     const decision = decideRevert(object, override);
     assert.ok(decision.is === 'foreign' && decision.patch);
-    assert.match(decision.evidence.join('; '), /an empty field remains/);
+    assert.match(decision.evidence.join('; '), /empty field/);
     const after = patched(object, decision.patch);
     assert.deepEqual(after?.metadata.annotations, { 'a/b': 'theirs' });
     assert.deepEqual(overridesOf(after), {});

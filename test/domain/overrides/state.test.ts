@@ -84,7 +84,7 @@ describe('A watchdog request', () => {
   });
   it('cannot create an override on a retired target, but can revert one from an earlier release', () => {
     const retired = { ...request, target: 'lab-lease-proof' } as const;
-    assert.match(checkNewOverride(retired) ?? '', /"lab-lease-proof" is retired: no new override/);
+    assert.match(checkNewOverride(retired) ?? '', /"lab-lease-proof" is retired/);
     assert.equal(checkNewOverride({ ...retired, because: 'deadline' }), undefined);
     assert.equal(checkNewOverride({ ...retired, target: 'etcd-unsafe-override' }), undefined);
   });

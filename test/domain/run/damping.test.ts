@@ -99,7 +99,7 @@ describe('a repeated recovery', () => {
 
   it('is suppressed until a stated time', () => {
     const why = dampingReason([closed('rejected')], { runbook, digest }, policy, at(1, 5));
-    assert.match(why ?? '', /not be proposed again before 2026-11-22T05:00:00/);
+    assert.match(why ?? '', /before 2026-11-22T05:00:00/);
     const expired = dampingReason([closed('expired')], { runbook, digest }, policy, at(1, 5));
     assert.match(expired ?? '', /^The same recovery expired without approval at /);
   });

@@ -181,7 +181,7 @@ describe('ConfigurationRepair', () => {
   it("restarts a renamed master's pods only while the other masters serve", () => {
     assert.equal(planned(repair, renamed, renamed, renamed).plan.steps.length, 9);
     const { because } = decide(repair, [renamed, (on) => on.exit('etcd', 'panic'), healthy]);
-    assert.match(because, /etcd or the API server on master-1 is not healthy/);
+    assert.match(because, /on master-1 is not healthy/);
   });
 
   it('restarts no serving member if the inventory has only three of five', () =>
@@ -261,7 +261,7 @@ describe('ConfigurationRollback', () => {
   });
 
   const blockers: [RegExp, Break][] = [
-    [/it would downgrade etcd/, changed({ rollbackBlocker: 'it would downgrade etcd' })],
+    [/downgrade etcd/, changed({ rollbackBlocker: 'it would downgrade etcd' })],
     [/symbolic link/, changed({ isSymbolicLink: true })],
     [/too many files/, all(changed({}), (on) => (on.host.changes!.incomplete = 'too many files'))],
     [

@@ -45,7 +45,7 @@ const check = (...failed: string[]) =>
 
 test('a member that fails after the approval still stops the restart', () => {
   assert.equal(check('master-2'), undefined);
-  assert.match(check('master-0')!, /the etcd member on master-0 is unhealthy/);
+  assert.match(check('master-0')!, /etcd member on master-0/);
 });
 
 const verdictWith = (...failed: string[]) =>

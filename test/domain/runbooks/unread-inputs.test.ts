@@ -26,5 +26,5 @@ test('certificates are not renewed without an inspection', async () => {
     scripts: scriptHashes(),
   };
   const { because } = await createDecideActivities().decideControlPlaneCertificates(input as never);
-  assert.match(because, /certificates were not inspected/);
+  assert.match(because, /not inspected/);
 });

@@ -64,7 +64,7 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
   ],
   [
     'an installer pod that the kubelet has not started',
-    /waiting for the kubelet: installer-7-master-1/,
+    /kubelet: installer-7-master-1/,
     (seen) =>
       (masterOf(seen, 'master-1').operatorPods = known(
         {
@@ -76,12 +76,12 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
   ],
   [
     'an old revision on the node',
-    /latest revision on the node: revision 6 of 7/,
+    /revision 6 of 7/,
     (seen) => seen.platform.operators.known && Object.assign(statusOf(seen), { currentRevision: 6 }),
   ],
   [
     'an operator that cannot be read',
-    /static-pod operators could be checked: Forbidden/,
+    /static-pod operators.*Forbidden/,
     (seen) => (seen.platform.operators = unknown('Forbidden', '')),
   ],
   [
@@ -161,7 +161,7 @@ test('a ClusterOperator that was unhealthy before the node failed is named in th
   assert.ok(verdict.kind === 'proceed');
   const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
   assert.deepEqual(pins.unwellBefore, ['monitoring']);
-  assert.match(steps.at(-1)?.proof ?? '', /except monitoring: already unhealthy before master-1 failed/);
+  assert.match(steps.at(-1)?.proof ?? '', /except monitoring:/);
   const { missing } = verifyPlatformOperators(observation, 'master-1', pins.unwellBefore);
   assert.match(missing.join(), /except monitoring .*: dns; console$/);
 

@@ -68,7 +68,7 @@ describe('the cleanup plan for a leftover override', () => {
     assert.match(key?.from ?? '', /^true, overridden by "recovery\/lab" \(run "run-1"\) until /);
     assert.equal(key?.to, 'the state before the override: the key is removed, along with its field');
     assert.deepEqual([annotation?.from, annotation?.to], ['record of override "lease-1"', 'removed']);
-    assert.match(step?.skipMeans ?? '', /the etcd operator's quorum guard is disabled/);
+    assert.match(step?.skipMeans ?? '', /quorum guard/);
     assert.equal(riskOf({ ...plan, steps, target, pins }), 'reversible');
     assert.deepEqual(plan.residualRisk, []);
   });
@@ -140,10 +140,7 @@ describe('the cleanup plan for a leftover override', () => {
   it('leaves a setting that was modified afterwards unchanged, and says so', () => {
     const plan = planned(both(withLeftovers, changedManually));
     assert.deepEqual(idsOf(plan), ['conclude-0b1c2d3e4f50', 'verify']);
-    assert.match(
-      plan.residualRisk.join(),
-      /etcd-unsafe-override has a temporary override but was modified afterwards/,
-    );
+    assert.match(plan.residualRisk.join(), /etcd-unsafe-override.*modified/);
   });
 
   it('does not depend on whether the setting is readable when there is no override', () => {

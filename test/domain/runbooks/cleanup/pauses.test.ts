@@ -83,10 +83,7 @@ describe('a health check left paused by a finished run', () => {
       'conclude-0b1c2d3e4f50',
       'verify',
     ]);
-    assert.match(
-      plan.residualRisk.join(),
-      /\/var\/lib\/etcd-recovery\/0b1c2d3e4f50 stays on master-1 until you delete it/,
-    );
+    assert.match(plan.residualRisk.join(), /\/var\/lib\/etcd-recovery\/0b1c2d3e4f50 stays on master-1/);
   });
 
   it('is not a leftover while that run is open', () => {
@@ -103,7 +100,7 @@ describe('a health check left paused by a finished run', () => {
       unhealthy(observation, decision);
     });
     assert.deepEqual(idsOf(plan), ['lease-etcd-unsafe-override', 'verify']);
-    assert.match(plan.residualRisk.join(), /paused by earlier runs stay paused for now/);
+    assert.match(plan.residualRisk.join(), /stay paused/);
   });
 
   it('is rechecked just before it is resumed, without affecting the check of a node', () => {

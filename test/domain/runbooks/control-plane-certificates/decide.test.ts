@@ -136,7 +136,7 @@ describe('ControlPlaneCertificates plans', () => {
   it('only the urgent masters while the control plane is impaired, and names the others', async () => {
     const plan = await planFor(-1, ({ set, cutOff }) => [set(1, leaves, { days: 10 }), cutOff(2)]);
     assert.deepEqual([plan.pins.mode, ...nodesOf(plan)], ['urgent', 'master-0']);
-    assert.match(plan.residualRisk.join('\n'), /does not renew the certificates on master-1 and master-2/);
+    assert.match(plan.residualRisk.join('\n'), /not renew.*master-1 and master-2/);
   });
 
   it('the same after expiry, whatever is failing at the moment', async () => {
@@ -174,7 +174,10 @@ describe('ControlPlaneCertificates plans', () => {
       [pins.mode, pins.masters],
       ['urgent', [{ node: 'master-0', certificates: [], kubelet: true }]],
     );
-    assert.equal((await decide(364, lose('kubelet'))).kind, 'refuse');
+    assert.partialDeepStrictEqual(await decide(364, lose('kubelet')), {
+      kind: 'refuse',
+      reason: 'CertificatesValid',
+    });
   });
 
   it('a renewal of a master that was renewed without a restart', async () => {

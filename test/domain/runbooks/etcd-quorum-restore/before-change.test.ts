@@ -11,25 +11,25 @@ test('the cluster must still match the approved plan just before each change', (
   const written = inspected('runs', 'lost', 'off');
   assert.equal(checkBeforeFence(written, pins), undefined);
   on(written, 0).answer!.revision += 1;
-  assert.match(checkBeforeFence(written, pins)!, /revision 80045, but the plan recorded 80044/);
+  assert.match(checkBeforeFence(written, pins)!, /80045.*80044/);
   assert.match(checkBeforeFence(inspected('runs', 'runs', 'off'), pins)!, /has a leader/);
   assert.equal(checkBeforeStart(inspected('lost', 'lost', 'off'), pins), undefined);
-  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
+  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable/);
   assert.match(checkBeforeStart(inspected('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
-  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
+  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), pins)!, /data.*on master-1/);
 });
 
 const changes: [RegExp, (seen: ReturnType<typeof inspected>) => unknown][] = [
-  [/etcd is running there and cannot be fenced/, (seen) => (on(seen, 0).peers[1]!.port = 'open')],
+  [/cannot be fenced/, (seen) => (on(seen, 0).peers[1]!.port = 'open')],
   [/master-2 is not powered off/, (seen) => (on(seen, 0).peers[2]!.port = 'refused')],
   [/master-1 is not powered off/, (seen) => Object.assign(seen.masters[1]!.seen, { reason: 'LoginDenied' })],
   [
     /master-1 may be running/,
     (seen) => Object.assign(seen.masters[1]!.seen, { reason: 'ConnectionUnclear' }),
   ],
-  [/the API can still read/, (seen) => (seen.apiReads = true)],
-  [/cannot be asked whether it has a leader/, (seen) => (on(seen, 0).probeError = 'HTTP 403')],
-  [/etcd is running or has data again/, (seen) => (on(seen, 0).listening = true)],
+  [/API can still/, (seen) => (seen.apiReads = true)],
+  [/HTTP 403/, (seen) => (on(seen, 0).probeError = 'HTTP 403')],
+  [/has data again/, (seen) => (on(seen, 0).listening = true)],
 ];
 
 for (const [because, change] of changes)

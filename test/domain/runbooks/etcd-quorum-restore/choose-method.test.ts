@@ -129,7 +129,7 @@ test('approvers confirm by name which machines are powered off', () => {
   const plan = quorumPlan(inspected('runs', 'off', 'off'), { off: ['master-1', 'master-2'] });
   assert.match(
     plan.steps.find(({ id }) => id === 'restore')!.changes[0]!.to,
-    /off and will stay off: master-1 and master-2/,
+    /stay off: master-1 and master-2/,
   );
 });
 

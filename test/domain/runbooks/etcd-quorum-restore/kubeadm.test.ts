@@ -74,7 +74,7 @@ test('a member that leads an empty cluster is fenced, and its writes are declare
   Object.assign(on(inspection, 0), { leadsEmptyCluster: true, listening: true });
   const { pins, residualRisk } = quorumPlan(inspection);
   assert.deepEqual([pins.first, pins.fenced], ['master-1', ['master-0', 'master-2', 'master-1']]);
-  assert.match(residualRisk.join(), /etcd on master-0 has started an empty cluster/);
+  assert.match(residualRisk.join(), /master-0.*empty cluster/);
 });
 
 test('an API read may come from an empty cluster only if every master was inspected', () => {
@@ -110,7 +110,7 @@ test('the plan warns of an unfinished upgrade', () => {
   const inspection = outage();
   assert.doesNotMatch(quorumPlan(inspection).residualRisk.join(), /upgrade/);
   on(inspection, 2).images = 'older';
-  assert.match(quorumPlan(inspection).residualRisk.join(), /as during an upgrade/);
+  assert.match(quorumPlan(inspection).residualRisk.join(), /upgrade/);
 });
 
 test('a member outside the inventory stops the run only while it is running', () => {
@@ -119,21 +119,18 @@ test('a member outside the inventory stops the run only while it is running', ()
   on(inspection, 2).otherPeers = [peer];
   const { pins } = quorumPlan(inspection);
   Object.assign(peer, { port: 'open' });
-  assert.match(checkBeforeFence(inspection, pins) ?? '', /etcd is running at 10.78.0.99/);
+  assert.match(checkBeforeFence(inspection, pins) ?? '', /running at 10.78.0.99/);
 });
 
 const edits: [because: RegExp, edit: (master: EtcdNodeState) => unknown][] = [
   [/--force-new-cluster/, (master) => (master.forcesNewCluster = true)],
   [/--wal-dir/, (master) => (master.host!.data.walDirectory = '/wal')],
-  [
-    /could not be inspected: denied/,
-    (master) => Object.assign(master.host!.data, { state: 'unknown', error: 'denied' }),
-  ],
-  [/cannot be asked whether it has a leader/, (master) => (master.probeError = 'HTTP 403')],
-  [/there is no etcd manifest/, (master) => (master.installed = false)],
-  [/is not a valid pod/, (master) => (master.host!.manifest.state = 'unparsable')],
+  [/inspected: denied/, (master) => Object.assign(master.host!.data, { state: 'unknown', error: 'denied' })],
+  [/HTTP 403/, (master) => (master.probeError = 'HTTP 403')],
+  [/no etcd manifest/, (master) => (master.installed = false)],
+  [/valid pod/, (master) => (master.host!.manifest.state = 'unparsable')],
   [/--initial-advertise-peer-urls/, (master) => delete master.peerUrl],
-  [/an address that the machine does not have/, (master) => (master.host!.missingAddress = '10.78.0.99')],
+  [/old address/, (master) => (master.host!.missingAddress = '10.78.0.99')],
   [/kube-apiserver.yaml is not in/, (master) => (master.hasApiServer = false)],
 ];
 

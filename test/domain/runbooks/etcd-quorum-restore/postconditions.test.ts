@@ -37,7 +37,7 @@ const failures = [
     /phantom pods/,
   ],
   ['nothing was compared', serving({ compared: 0 }), /no objects/],
-  ['a Lease is not renewed', serving({ lease: 1400 }), /leases: not yet renewed on master-1/],
+  ['a Lease is not renewed', serving({ lease: 1400 }), /leases.*master-1/],
   ['controllers do not react', { ...serving(), collected: known(false, '') }, /garbage collector/],
   ['a member belongs to another cluster', serving({}, { clusterId: 'c2' }), /master-1 reports cluster c2/],
   ['a member has different data', serving({}, { hash: '8' }), /with hash 8/],

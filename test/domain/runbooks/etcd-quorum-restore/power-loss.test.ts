@@ -31,7 +31,7 @@ test('the newest stale database is restored, and the plan counts what it lacks',
   ] as const) {
     const { pins } = quorumPlan(afterPowerLoss(...lacking));
     assert.deepEqual([pins.restore?.source.way, pins.first], ['database', node]);
-    assert.match(lossText(pins), /up to revision 4960 .*at least 40 committed WAL entries/);
+    assert.match(lossText(pins), /revision 4960 .*at least 40/);
     assert.equal(pins.restore?.raisedTo, 1_000_005_000);
   }
 });
@@ -49,7 +49,7 @@ test('a newer backup wins over a stale database, and an older one is named', () 
   on(inspection, 0).snapshots = [snapshotFile({ revision: 4970 })];
   assert.match(quorumPlan(inspection).because, /the snapshot .* Alternative: --way database/);
   inspection.encryptedCopy = { path: '/backups/1.age', revision: 4980 };
-  assert.match(decideQuorum(inspection).because, /The newest data is the encrypted copy/);
+  assert.partialDeepStrictEqual(decideQuorum(inspection), { reason: 'SnapshotEncrypted' });
 });
 
 test('a copy of a stale directory is not started as it is', () => {
@@ -73,7 +73,7 @@ test('an old copy of the directory does not hide a newer database that lost its 
   ];
   const { pins } = quorumPlan(inspection);
   assert.equal(pins.restore?.source.path, own.path);
-  assert.match(lossText(pins), /the WAL does not show how many/);
+  assert.match(lossText(pins), /WAL does not show/);
   assert.doesNotMatch(lossText({ ...pins, lastSeen: { revision: 5000 } }), /no later write/);
 });
 
@@ -82,5 +82,5 @@ test('a torn or empty database is refused', () => {
   on(torn, 0).host!.databaseDamaged = true;
   delete on(empty, 0).directories[0]!.database;
   for (const inspection of [torn, empty])
-    assert.match(decideQuorum(inspection).because, /No master has an intact database/);
+    assert.partialDeepStrictEqual(decideQuorum(inspection), { reason: 'NothingToRestore' });
 });

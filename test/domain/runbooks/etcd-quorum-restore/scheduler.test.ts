@@ -9,7 +9,7 @@ const unmet = (...masters: (typeof exited)[]) =>
   verifyOperatorsSettled(observeOutage(...masters).observation).missing.join();
 
 test('a restore is not verified until one scheduler runs', () => {
-  assert.match(unmet(exited, exited, exited), /a scheduler is running/);
+  assert.match(unmet(exited, exited, exited), /scheduler is running/);
   assert.doesNotMatch(
     unmet(exited, exited, () => {}),
     /scheduler/,
@@ -21,5 +21,5 @@ test('a restore is not verified while the Lease of the scheduler is the restored
   const leaseRenewedAt = new Date(Date.parse(observation.at) - 300_000).toISOString();
   const lease = { leaseHolder: 'master-0_1', leaseRenewedAt, leaseDurationSeconds: 15 };
   observation.functions = { ...observation.functions!, scheduler: known(lease, 'test') };
-  assert.match(verifyOperatorsSettled(observation).missing.join(), /has no working leader/);
+  assert.match(verifyOperatorsSettled(observation).missing.join(), /no working leader/);
 });

@@ -42,15 +42,15 @@ test('a revision is complete when it is newer and, if the plan requires it, the 
   const missingAfter = (after: number, of = pins) =>
     missingForRevision({ operator: seen.operator, target: target(seen) }, { after, pins: of, at });
   assert.deepEqual(missingAfter(4), []);
-  assert.match(missingAfter(5).join(), /etcd operator's latest revision is 5, not yet newer than 5/);
+  assert.match(missingAfter(5).join(), /is 5, .* than 5/);
   assert.deepEqual(missingAfter(4, withCertificates), []);
   target(seen).certificates = known(stale, '');
   assert.deepEqual(missingAfter(4), []);
   assert.match(missingAfter(4, withCertificates).join(), /secret etcd-peer-master-2 covers 10.78.0.13/);
   target(seen).certificates = unknown('Forbidden', '');
-  assert.match(missingAfter(4, withCertificates).join(), /could not be read \(Forbidden\)/);
+  assert.match(missingAfter(4, withCertificates).join(), /Forbidden/);
   seen.operator = unknown('timed out', '');
-  assert.match(missingAfter(4).join(), /etcds\/cluster could not be read/);
+  assert.match(missingAfter(4).join(), /etcds\/cluster/);
 });
 
 function rolloutAfter(change: (seen: EtcdObservation) => unknown): string {
@@ -82,7 +82,7 @@ test('a rollout is complete when the pod is at the latest revision and has the n
   );
   assert.match(
     rolloutAfter((seen) => (target(seen).pod = known({ state: 'absent' }, ''))),
-    /pod etcd-master-2 does not exist/,
+    /etcd-master-2 does not exist/,
   );
   assert.match(
     rolloutAfter((seen) => (target(seen).pod = unknown('timed out', ''))),
@@ -117,7 +117,7 @@ test('a voter has joined when every survivor lists and reaches the same member',
   );
   assert.match(
     after((seen) => (listed(seen, 'master-1').id = 'abc')),
-    /different members|cannot reach/,
+    /different members/,
   );
   assert.match(
     after((seen) => (listed(seen, 'master-1').peerUrls = [])),
@@ -129,7 +129,7 @@ test('a voter has joined when every survivor lists and reaches the same member',
   );
   assert.match(
     after((seen) => (etcdMaster(seen, 'master-0').view.members = unknown('cut', ''))),
-    /^master-0 did not return a member list/,
+    /^master-0 .*member list/,
   );
   assert.match(
     after((seen) => (seen.masters = seen.masters.slice(1))),
@@ -145,7 +145,7 @@ test('the member to be removed does not count as the new voter, even if it is he
   const seen = replaced({ pins });
   const own = knownValue(target(seen).view.self).memberId;
   const still = { ...pins, target: { ...pins.target, member: { id: own, peerUrls: [] } } };
-  assert.match(missingForVoter(seen.masters, still).join(), /still lists the old member/);
+  assert.match(missingForVoter(seen.masters, still).join(), /old member/);
   assert.deepEqual(missingForVoter(seen.masters, { ...still, strategy: 'in-place' }), []);
 });
 
@@ -154,10 +154,7 @@ test('the run waits for a Machine only while it has the node’s old address', (
   const machine = knownValue(target(seen).machine);
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
-  assert.match(
-    waitsForMachine(seen.masters, pins) ?? '',
-    /Machine lab-master-2 has 10.78.0.13, but Node master-2 has 10.78.0.23/,
-  );
+  assert.match(waitsForMachine(seen.masters, pins) ?? '', /lab-master-2 has 10.78.0.13.*10.78.0.23/);
   assert.equal(waitsForMachine(seen.masters, { ...pins, strategy: 'in-place' }), undefined);
   target(seen).node = unknown('timed out', '');
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
@@ -170,7 +167,7 @@ test('on a dual-stack node the Machine only needs the address family that etcd u
   knownValue(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
   const machine = knownValue(target(seen).machine);
   if (machine.state === 'present') machine.addresses = ['fd00::23', '10.78.0.13'];
-  assert.match(waitsForMachine(seen.masters, pins) ?? '', /until the Machine is updated/);
+  assert.match(waitsForMachine(seen.masters, pins) ?? '', /has fd00::23, 10.78.0.13/);
   if (machine.state === 'present') machine.addresses = ['fd00::13', '10.78.0.23'];
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
 });

@@ -153,7 +153,7 @@ test('a concurrent change stops the removal, and a concurrent removal counts as 
   const renamed = addressChanged();
   for (const { view } of renamed.masters)
     if (view.members.known) view.members.value[2]!.peerUrls = ['https://10.78.0.77:2380'];
-  assert.match(checkBeforeChange(renamed, plan, { policy }) ?? '', /has a different peer URL/);
+  assert.match(checkBeforeChange(renamed, plan, { policy }) ?? '', /different peer URL/);
   const back = healthyCluster();
   assert.match(checkBeforeChange(back, plan, { policy }) ?? '', /healthy/);
 });

@@ -96,8 +96,8 @@ test('on kubeadm, the member is removed only while its etcd is known to be stopp
     checkBeforeChange(observation, plan, { policy: defaultEtcdPolicy });
   const unreachable = onKubeadm(stopped(dataLost()));
   etcdMaster(unreachable, 'master-2').host = unknown('no route to host', '');
-  assert.match(check(onKubeadm(dataLost())) ?? '', /could start a second cluster/);
-  assert.match(check(unreachable) ?? '', /could start a second cluster/);
+  assert.match(check(onKubeadm(dataLost())) ?? '', /second cluster/);
+  assert.match(check(unreachable) ?? '', /second cluster/);
   assert.equal(check(onKubeadm(stopped(dataLost()))), undefined);
 });
 

@@ -67,13 +67,13 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   ['a member does not respond', /healthy/, (seen) => memberDown(seen, 'master-0')],
   [
     'the revisions that follow a promotion have not started',
-    /lists every voter as an endpoint: the endpoints of etcd-master-0 differ/,
+    /endpoints of etcd-master-0/,
     (seen) =>
       (podOf(seen, 'master-0').env['ALL_ETCD_ENDPOINTS'] = 'https://10.78.0.11:2379,https://10.78.0.12:2379'),
   ],
   [
     'the operator’s member controller fails, as it does for half a minute after a promotion',
-    /ClusterMemberControllerDegraded: could not get list of unhealthy members/,
+    /ClusterMemberControllerDegraded/,
     (seen) =>
       replaceCondition(
         knownValue(seen.operator),
@@ -87,12 +87,12 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   ],
   [
     'a survivor’s member list was not read',
-    /all required data was read/,
+    /required data.*master-1/,
     (seen) => (etcdMaster(seen, 'master-1').view.members = unknown('timed out', '')),
   ],
   [
     'the new member is still a learner',
-    /voters and no other members/,
+    /no other members/,
     (seen) => seen.masters.forEach(({ view }) => (knownValue(view.members)[2]!.learner = true)),
   ],
   [
@@ -105,7 +105,7 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   ],
   [
     'another master’s member is at an address that its Node does not have',
-    /voters and no other members/,
+    /no other members/,
     (seen) => (knownValue(etcdMaster(seen, 'master-0').node).internalIps = ['10.78.0.44']),
   ],
   [

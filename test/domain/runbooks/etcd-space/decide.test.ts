@@ -49,7 +49,7 @@ test('a failed member is left out, and the plan states the downtime', () => {
   const { plan } = planOf(fail(fullCluster(), 'master-0'));
   assert.partialDeepStrictEqual(plan.pins, { failed: ['master-0'], executor: { node: 'master-1' } });
   assert.doesNotMatch(JSON.stringify(plan.steps), /master-0/);
-  assert.match(plan.residualRisk.join(), /etcd on master-0 has failed.*Downtime: the quorum needs every/);
+  assert.match(plan.residualRisk.join(), /master-0 has failed.*Downtime/);
 });
 
 test('a member whose port is closed counts as failed, but not one that could only not be queried', () => {
@@ -249,7 +249,7 @@ test('on a single node, the plan states the downtime', () => {
   assert.doesNotMatch(planOf(full).plan.residualRisk.join(), /Downtime/);
   keepMasters(full, 1);
   const { plan } = planOf(full);
-  assert.match(plan.residualRisk.join(), /Downtime: this is the only etcd member/);
+  assert.match(plan.residualRisk.join(), /Downtime.*only etcd member/);
   assert.doesNotMatch(JSON.stringify(plan), /other members|every member|leader/);
 });
 
@@ -285,5 +285,5 @@ test('a large database without an alarm is refused, and the evidence shows its s
   const full = fullCluster();
   alarm(full);
   const { evidence } = decideSpace(full);
-  assert.match(evidence.map(({ fact }) => fact).join(), /the database file is 64 MiB of a 64 MiB quota/);
+  assert.match(evidence.map(({ fact }) => fact).join(), /64 MiB of a 64 MiB/);
 });

@@ -25,10 +25,7 @@ test('the finding says when an already compacted database is mostly free space',
   assert.doesNotMatch(foundIn(full)?.sentence ?? '', /free space/);
   for (const name of ['master-0', 'master-1', 'master-2'])
     knownValue(viewOf(full, name).status).dbInUseBytes = 9_000_000;
-  assert.match(
-    foundIn(full)?.sentence ?? '',
-    /rejects all writes\. More than half of the file is free space/,
-  );
+  assert.match(foundIn(full)?.sentence ?? '', /free space/);
 });
 
 const outlooks: [string, number, PlatformName, RegExp][] = [

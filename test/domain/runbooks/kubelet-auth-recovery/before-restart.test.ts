@@ -22,7 +22,7 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       if (etcd.known) etcd.value.healthy = false;
       return seen;
     },
-    /etcd member on master-2 is unhealthy/,
+    /etcd member on master-2/,
   ],
   [
     'the signer is down',
@@ -30,7 +30,7 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       if (seen.signer.known) seen.signer.value.alive = false;
       return seen;
     },
-    /certificates cannot be signed/,
+    /kube-controller-manager/,
   ],
   [
     'the runtime cannot list its pods',
@@ -38,7 +38,7 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       kubeletOf(seen, 'master-1').runtime = 'silent';
       return seen;
     },
-    /its static pods are unknown/,
+    /container runtime/,
   ],
   ['the API is unreachable', apiUnreachable, /./],
   [
@@ -47,7 +47,7 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       kubeletOf(seen, 'master-1').orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd-master-1' });
       return seen;
     },
-    /openshift-etcd\/etcd-master-1 is running but has no manifest/,
+    /openshift-etcd\/etcd-master-1/,
   ],
   [
     'the node cannot be inspected',
@@ -55,12 +55,12 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       masterOf(seen, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
       return seen;
     },
-    /master-1 could not be inspected: ssh timed out/,
+    /master-1.*ssh timed out/,
   ],
   [
     'the node is missing from the observation',
     (seen) => ({ ...seen, masters: seen.masters.filter(({ name }) => name !== 'master-1') }),
-    /master-1 is not one of the inspected masters/,
+    /master-1 is not one/,
   ],
 ];
 
@@ -79,10 +79,7 @@ describe('the kubelet restart', () => {
     if (seen.signer.known) seen.signer.value.alive = false;
     assert.equal(checkBeforeRestart(seen, 'master-1', 'adminKubeconfig'), undefined);
     assert.equal(checkBeforeRestart(seen, 'master-1', 'relinkCertificate'), undefined);
-    assert.match(
-      checkBeforeRestart(seen, 'master-1', 'adminBootstrap') ?? '',
-      /certificates cannot be signed/,
-    );
+    assert.match(checkBeforeRestart(seen, 'master-1', 'adminBootstrap') ?? '', /kube-controller-manager/);
   });
 
   for (const [what, change, sentence] of faults) {
@@ -111,21 +108,18 @@ describe('temporary cluster-admin', () => {
     );
     const uninspected = withoutSigner();
     masterOf(uninspected, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
-    assert.match(
-      checkBeforeBreakGlass(uninspected, 'master-1', 'adminKubeconfig') ?? '',
-      /could not be inspected/,
-    );
+    assert.match(checkBeforeBreakGlass(uninspected, 'master-1', 'adminKubeconfig') ?? '', /ssh timed out/);
   });
 
   it('is refused as the kubelet’s kubeconfig if the signer is running or its status is unknown', () => {
     assert.match(
       checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'adminKubeconfig') ?? '',
-      /the certificate signer is running again/,
+      /running again/,
     );
     const unknownSigner = { ...incidentOn('master-1'), signer: unknown('timed out', 'GET leases') };
     assert.match(
       checkBeforeBreakGlass(unknownSigner, 'master-1', 'adminKubeconfig') ?? '',
-      /could not determine whether the certificate signer is running/,
+      /could not determine/,
     );
   });
 

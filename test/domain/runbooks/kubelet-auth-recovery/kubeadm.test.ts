@@ -72,13 +72,7 @@ for (const [what, ...changes] of [
 }
 
 const faults: [string, string, RegExp, ...Change[]][] = [
-  [
-    'a lost certificate',
-    'lost bootstrapRejected',
-    /is missing, and a kubeadm node keeps no bootstrap/,
-    down,
-    missing,
-  ],
+  ['a lost certificate', 'lost bootstrapRejected', /missing.*no bootstrap/, down, missing],
   [
     'an expired certificate',
     'lost bootstrapRejected',

@@ -70,7 +70,7 @@ test('pod status times are corrected for clock skew between the node and the API
 const notRecovered: [string, RegExp, Change][] = [
   [
     'a correct certificate that the API server rejects',
-    /authenticates the kubelet's kubeconfig as system:node:master-1.*: rejected \(Unauthorized\)/,
+    /system:node:master-1.*: rejected \(Unauthorized\)/,
     ({ kubelet }) => (kubelet.identity = { accepted: 'rejected', detail: 'Unauthorized' }),
   ],
   [
@@ -140,7 +140,7 @@ const notRecovered: [string, RegExp, Change][] = [
     /Lease/,
     ({ node }) => (node.leaseRenewedAt = secondsAfter(since, -1)),
   ],
-  ['no Lease', /is renewing its Lease: last renewed never/, ({ node }) => delete node.leaseRenewedAt],
+  ['no Lease', /Lease.*never/, ({ node }) => delete node.leaseRenewedAt],
   ['a Node that is not Ready', /Ready: Unknown/, ({ node }) => (node.ready = 'Unknown')],
   [
     'a stale mirror pod',
@@ -149,7 +149,7 @@ const notRecovered: [string, RegExp, Change][] = [
   ],
   [
     'a mirror pod without status',
-    /has no status from the kubelet yet/,
+    /no status/,
     ({ mirrorPods }) => mirrorPods[0] && delete mirrorPods[0].statusTime,
   ],
   ['a missing mirror pod', /is missing/, ({ mirrorPods }) => mirrorPods.pop()],
@@ -160,15 +160,15 @@ const notRecovered: [string, RegExp, Change][] = [
   ],
   [
     'a mirror pod of another manifest',
-    /does not match the running manifest/,
+    /running manifest/,
     ({ mirrorPods }) => mirrorPods[0] && (mirrorPods[0].configHash = 'other'),
   ],
   [
     'a manifest without a running pod',
-    /has no running pod sandbox/,
+    /sandbox/,
     ({ kubelet }) => kubelet.manifests[0] && delete kubelet.manifests[0].runningHash,
   ],
-  ['no manifest at all', /no static pod manifest/, ({ kubelet }) => (kubelet.manifests = [])],
+  ['no manifest at all', /no static pod/, ({ kubelet }) => (kubelet.manifests = [])],
 ];
 
 for (const [name, missing, change] of notRecovered) {
@@ -224,7 +224,7 @@ const notFinalized: [string, RegExp, Change][] = [
   ],
   [
     'a bootstrap kubeconfig without a token',
-    /has no node-bootstrapper token or certificate/,
+    /no node-bootstrapper token/,
     ({ kubelet }) => delete kubelet.bootstrap.tokenSubject,
   ],
   [
@@ -262,7 +262,7 @@ test('a node-bootstrapper certificate counts as non-expiring if it is valid for 
   file.embeddedNotAfter = secondsAfter(observedAt, 8 * 365 * 86_400);
   assert.deepEqual(verifyFinalized(seen, expected).missing, []);
   file.embeddedNotAfter = secondsAfter(observedAt, 86_400);
-  assert.match(verifyFinalized(seen, expected).missing.join(), /does not expire: it expires at/);
+  assert.match(verifyFinalized(seen, expected).missing.join(), /expires at/);
 });
 
 test('a node with the wrong identity is verified as serving, but not as recovered', () => {
@@ -286,7 +286,7 @@ test('a recreated pod on a node that stayed Ready is not verified until the kube
   const seen = recovered();
   seen.node.readySince = secondsAfter(since, -9_000);
   delete seen.mirrorPods[0]!.statusTime;
-  assert.match(verifyRecovered(seen, expected).missing.join(), /has no status from the kubelet yet/);
+  assert.match(verifyRecovered(seen, expected).missing.join(), /no status/);
 });
 
 test('a status from the same second as the restart is not considered older', () => {

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
-import { strategyOf } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import {
+  kubeletStrategies,
+  strategyOf,
+} from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { type Change, decide, decisionOn } from '../../../support/decisions.ts';
 import {
   acceptBootstrap,
@@ -58,34 +61,55 @@ for (const [what, change] of unusableCertificates) {
   });
 }
 
-const noBreakGlass: [string, Change][] = [
-  ['break-glass was not requested', (_, __, decision) => delete decision.request.breakGlass],
-  ['no admin kubeconfig was found', (_, kubelet) => (kubelet.adminKubeconfigs = [])],
+/** The signer is down, and break-glass would be proposed without `change`. */
+function decideWithoutSigner(change: Change) {
+  const observation = incidentOn('master-1');
+  noSigner(observation);
+  const kubelet = kubeletOf(observation, 'master-1');
+  kubelet.adminKubeconfigs = [adminFile];
+  const decision = decisionOn(observation);
+  decision.request.breakGlass = true;
+  decision.request.node = 'master-1';
+  change(observation, kubelet, decision);
+  return decide(observation, decision);
+}
+
+/** All of these are refused as SignerDown, so only the evidence shows which check ruled out the strategy. */
+const noBreakGlass: [string, RegExp, Change][] = [
+  ['break-glass was not requested', /--break-glass/, (_, __, decision) => delete decision.request.breakGlass],
+  ['no admin kubeconfig was found', /node-local/, (_, kubelet) => (kubelet.adminKubeconfigs = [])],
   [
     'the admin kubeconfig has expired',
+    /node-local/,
     (_, kubelet) => (kubelet.adminKubeconfigs = [{ ...adminFile, notAfter: observedAt }]),
   ],
   [
     'the admin kubeconfig points to localhost',
+    /node-local/,
     (_, kubelet) => (kubelet.adminKubeconfigs = [{ ...adminFile, server: 'https://localhost:6443' }]),
   ],
-  ['no non-expiring bootstrap kubeconfig could replace it', (observation) => noSecret(observation)],
-  ['a worker node is named', (observation) => (nodeOf(observation, 'master-1').isMaster = false)],
+  [
+    'no non-expiring bootstrap kubeconfig could replace it',
+    /secret.*no token/,
+    (observation) => noSecret(observation),
+  ],
 ];
 
-for (const [what, change] of noBreakGlass) {
+for (const [what, why, change] of noBreakGlass) {
   test(`no kubelet is granted cluster-admin when ${what}`, () => {
-    const observation = incidentOn('master-1');
-    noSigner(observation);
-    const kubelet = kubeletOf(observation, 'master-1');
-    kubelet.adminKubeconfigs = [adminFile];
-    const decision = decisionOn(observation);
-    decision.request.breakGlass = true;
-    decision.request.node = 'master-1';
-    change(observation, kubelet, decision);
-    assert.equal(decide(observation, decision).kind, 'refuse');
+    const verdict = decideWithoutSigner(change);
+    assert.equal(verdict.kind === 'refuse' && verdict.reason, 'SignerDown', verdict.because);
+    const ruledOut = verdict.evidence.find(({ fact }) =>
+      fact.startsWith(`"${kubeletStrategies.adminKubeconfig.name}"`),
+    );
+    assert.match(ruledOut?.fact ?? '', why);
   });
 }
+
+test('no kubelet is granted cluster-admin when a worker node is named', () => {
+  const verdict = decideWithoutSigner((observation) => (nodeOf(observation, 'master-1').isMaster = false));
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NotAMaster', verdict.because);
+});
 
 test('no riskier strategy overrides a denied CSR', () => {
   for (const strategy of ['manualCsr', 'adminBootstrap']) {
@@ -107,7 +131,7 @@ test('cluster-admin is used as a bootstrap credential only on request, even if s
   const observation = incidentOn('master-2', incidentOn('master-1'));
   if (observation.powers.known) observation.powers.value.approveRequests = false;
   for (const { name } of observation.masters) kubeletOf(observation, name).adminKubeconfigs = [adminFile];
-  assert.equal(decide(observation).kind, 'refuse');
+  assert.partialDeepStrictEqual(decide(observation), { kind: 'refuse', reason: 'PowersMissing' });
   const decision = decisionOn(observation);
   decision.request.breakGlass = true;
   assert.equal(decide(observation, decision).kind, 'proceed');
@@ -134,7 +158,7 @@ test('of three lost masters, the first recoverable one is chosen, and the plan n
   const verdict = decide(observation);
   assert.ok(verdict.kind === 'proceed', verdict.because);
   assert.equal(verdict.plan.target, 'master-1');
-  assert.match(verdict.plan.because, /[Mm]aster-0 and master-2 cannot authenticate either/);
+  assert.match(verdict.plan.because, /[Mm]aster-0 and master-2/);
 });
 
 test('with three lost masters and no signer, the first is granted cluster-admin because the signer may depend on it', () => {

@@ -175,7 +175,7 @@ describe('the waits for a person', () => {
 
   it('mention no Machine without the Machine API', () => {
     const manual = planned(({ provision }) => (knownValue(provision.registered).machines = []));
-    assert.match(textOf(checkNewNode({ nodes, machines: [] }, manual)), /same way as the original/);
+    assert.match(textOf(checkNewNode({ nodes, machines: [] }, manual)), /original/);
   });
 
   it('do not pass the old host key on to the new Node', () => {

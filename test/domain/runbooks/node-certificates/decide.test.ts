@@ -162,10 +162,7 @@ test('CSRs that no kubelet submitted are reported but do not lead to a plan', as
   const details = await activitiesOn(cluster).readAwaitedCertificates({ cluster: 'lab' });
   const verdict = await decideWith((input) => (input.closer = details));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NothingAwaited');
-  assert.match(
-    JSON.stringify(verdict.evidence),
-    /ignored: 1 CSR for a Node that is not in this cluster \(csr-strange\)/,
-  );
+  assert.match(JSON.stringify(verdict.evidence), /ignored: 1 CSR .*not in this cluster \(csr-strange\)/);
 });
 
 test('the run waits while the Nodes of kubelets without a certificate are still Ready', async () => {
@@ -184,7 +181,7 @@ test('the plan counts the worker nodes without a host key', async () => {
 test('on kubeadm, the plan names no bootstrap account, and warns that serving CSRs will wait again', async () => {
   const { plan: made } = await plan(({ observation }) => withKubeadmKubelets(observation));
   assert.doesNotMatch(JSON.stringify(made), /bootstrapper|`oc |30 days/);
-  assert.match(made.residualRisk.join(), /one year.*Nothing in kubeadm approves serving CSRs/);
+  assert.match(made.residualRisk.join(), /one year.*serving CSRs/);
 });
 
 const remedyFor = (kind: 'client' | 'serving', requester: string) => {

@@ -71,34 +71,18 @@ const unexpectedAttributes = 'with attributes that no kubelet requests';
 const notOwn = 'with names or addresses that do not belong to the node';
 
 const mismatching: [string, RegExp | string, KubeletCsr][] = [
-  [
-    'for an unknown Node',
-    /a Node that is not in this cluster/,
-    { ...client, commonName: 'system:node:master-9' },
-  ],
-  [
-    'for an uppercase name',
-    /a Node that is not in this cluster/,
-    { ...client, commonName: 'system:node:MASTER-1' },
-  ],
+  ['for an unknown Node', /not in this cluster/, { ...client, commonName: 'system:node:master-9' }],
+  ['for an uppercase name', /not in this cluster/, { ...client, commonName: 'system:node:MASTER-1' }],
   [
     'for a name with an invisible character',
-    /a Node that is not in this cluster/,
+    /not in this cluster/,
     { ...client, commonName: 'system:node:master-1\u200B' },
   ],
-  [
-    'for a name with homoglyphs',
-    /a Node that is not in this cluster/,
-    { ...client, commonName: 'system:node:mаster-1' },
-  ],
-  [
-    'for a built-in property name',
-    /a Node that is not in this cluster/,
-    { ...client, commonName: 'system:node:__proto__' },
-  ],
+  ['for a name with homoglyphs', /not in this cluster/, { ...client, commonName: 'system:node:mаster-1' }],
+  ['for a built-in property name', /not in this cluster/, { ...client, commonName: 'system:node:__proto__' }],
   [
     'that could not be parsed',
-    /a Node that is not in this cluster/,
+    /not in this cluster/,
     { ...client, commonName: '', names: { ...noNames, others: 1 } },
   ],
   ['for another signer', /signer/, { ...client, signerName: 'kubernetes.io/kube-apiserver-client' }],
