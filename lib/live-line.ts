@@ -23,7 +23,8 @@ export function liveLine(io: Terminal, wanted: boolean, redrawMs = 250): LiveLin
   let update: (() => void) | undefined;
   /** Moves the cursor to the start of the first line, and clears everything below. */
   const clear = () => {
-    io.err(`\r${rows > 1 ? `\u001b[${rows - 1}A` : ''}\u001b[J`);
+    const cursorUp = rows > 1 ? `\u001b[${rows - 1}A` : '';
+    io.err(`\r${cursorUp}\u001b[J`);
     rows = 0;
   };
   return {

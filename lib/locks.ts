@@ -61,7 +61,7 @@ async function removeStaleLock(path: string, maxAgeMs: number): Promise<void> {
       () => false,
     );
   if (!(await isStale(Date.now()))) return;
-  // The name expires, so a process that is killed here does not block the others forever.
+  // The guard's name changes every `maxAgeMs`, so a process that is killed here does not block the others forever.
   const guard = `${path}.${Math.floor(Date.now() / maxAgeMs)}`;
   try {
     await mkdir(guard);

@@ -83,7 +83,8 @@ export function terminalProgress(options: ReporterOptions = {}): Progress {
       const spent = () => elapsed(now() - step.since);
       let loggedAt = step.since;
       running.add(step);
-      redraw(live ? undefined : `… ${text}${usually ? ` (usually ${usually})` : ''}`);
+      const estimate = usually ? ` (usually ${usually})` : '';
+      redraw(live ? undefined : `… ${text}${estimate}`);
       const end = (line: string) => {
         if (running.delete(step)) redraw(`${line}${live ? '' : ','} ${style.dim(spent())}`);
       };

@@ -1,4 +1,7 @@
-/** What `--timeout` and a slow master set for the whole process, because a command works on one cluster. A worker uses the defaults. */
+/**
+ * Time limits that `--timeout` or a slow master has raised. They apply to the whole process, because a command works on
+ * only one cluster. A worker uses the defaults.
+ */
 interface TimeLimits {
   /** Multiplies the limits of connections, node scripts and the commands in those scripts. An integer. */
   factor: number;
@@ -20,7 +23,10 @@ export function raised(limit: number): number {
   return limit * current.factor;
 }
 
-/** Grows more slowly. For long waits, and for API calls, which all reach their limit if the server has lost etcd. */
+/**
+ * Like `raised`, but grows with the square root of the factor. It is used for long waits, and for API calls, which all
+ * run until their limit if the API server has lost its connection to etcd.
+ */
 export function raisedGently(limit: number): number {
   return limit * Math.ceil(Math.sqrt(current.factor));
 }
@@ -30,7 +36,10 @@ const USUAL_STARTS_MS = 50;
 /** A smaller slowdown is within the margin of the defaults. */
 const ADAPTED_FACTORS = { min: 4, max: 10 };
 
-/** Raises the limits for a master that took this long to start ten programs, so that slow does not look like hung. */
+/**
+ * Raises the limits according to how long a master took to start ten programs, so that a slow master is not mistaken
+ * for a hung one.
+ */
 export function adaptToSpeed(node: string, startsMs: number): void {
   const factor = Math.min(Math.floor(startsMs / USUAL_STARTS_MS), ADAPTED_FACTORS.max);
   if (!current.onSlow || !(factor >= ADAPTED_FACTORS.min)) return;

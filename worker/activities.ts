@@ -26,7 +26,7 @@ import { loadRunbooks } from './load-runbooks.ts';
 /** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory, guard = lockMasters(inventory)): Activities {
   const lookup = lookupIn(inventory.clusters);
-  // During an activity, this would delay the heartbeats.
+  // Load the Kubernetes client now. It takes over a second, which would delay the heartbeats of an activity.
   if (Object.values(realClusters(inventory)).some(({ session }) => !session)) loadClientNode();
   const routed = createRoutedActivities(inventory);
   const catalog = loadRunbooks(inventory.runbooks);

@@ -33,7 +33,8 @@ export async function workflowBundle(logger: Logger = new DefaultLogger('WARN'))
     webpackConfigHook: ({ output, ...config }) => ({
       ...config,
       context: root,
-      // Every run evaluates the bundle, and every workflow thread holds copies of it. These halve its time and its size.
+      // Every run evaluates the bundle, and every workflow thread holds copies of it. These options halve its
+      // evaluation time and its size.
       optimization: { ...config.optimization, concatenateModules: true, usedExports: true },
       devtool: 'inline-nosources-source-map',
       output: { ...output, devtoolModuleFilenameTemplate: '[resource-path]' },

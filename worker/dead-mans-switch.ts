@@ -7,7 +7,7 @@ import type { WorkersOptions } from './run-worker.ts';
 import { type Checks, createCheckResultReader } from './temporal/check-results.ts';
 
 const EVERY_MS = 30_000;
-/** Allows for a slow check, on top of one that is missed. */
+/** Extra time for a slow check, in addition to the one missed check that is tolerated. */
 const GRACE_MS = 60_000;
 
 type Options = Pick<WorkersOptions, 'inventory' | 'connection' | 'namespace'> & {
@@ -47,7 +47,10 @@ export async function sendHeartbeats(
   }
 }
 
-/** A check that finds a fault has completed. One that could not observe at all, at no cost, has not. */
+/**
+ * Returns why the heartbeat must not be sent, if a scheduled check is overdue. A check that finds a fault counts as
+ * completed. A check that could not observe the cluster at all, and so reports a duration of zero, does not.
+ */
 export function reasonToWithhold(checks: Map<string, Checks>, now: number): string | undefined {
   const scheduled = [...checks].filter(([, { everyMs, hasStarted }]) => everyMs > 0 && hasStarted);
   if (scheduled.length === 0) return 'no scheduled health check is running. Run `cpr schedule list`';

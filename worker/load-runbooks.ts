@@ -23,7 +23,8 @@ export function loadRunbooks(files: readonly string[] = []): Catalog {
       return loadModule(file).map(requireUnreservedName);
     } catch (error) {
       const line = /^:(\d+)/.exec(inspect(error).split(file)[1] ?? '')?.[1];
-      errors.push(`${file} was not loaded: ${line ? `line ${line}: ` : ''}${messageOf(error)}`);
+      const location = line ? `line ${line}: ` : '';
+      errors.push(`${file} was not loaded: ${location}${messageOf(error)}`);
       return [];
     }
   });

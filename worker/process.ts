@@ -49,7 +49,7 @@ export async function runWorker(options: WorkerProcessOptions): Promise<void> {
     // An open connection would keep the process alive.
     await serve(options, temporal, endpoint).finally(() => temporal.connection.close());
   } finally {
-    // These would also keep the process alive.
+    // The metrics endpoint and the SDK runtime would also keep the process alive.
     await endpoint?.close();
     await Runtime.instance().shutdown();
   }

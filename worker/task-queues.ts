@@ -37,10 +37,8 @@ export function chooseQueues(inventory: Inventory, selection: Selection): Cluste
 function requireKnown({ file }: Inventory, what: string, wanted: readonly string[], known: string[]): void {
   const unknown = wanted.filter((name) => !known.includes(name));
   if (unknown[0] === undefined) return;
-  throw workerError(
-    'BadConfiguration',
-    `${file} has no ${what} named ${unknown.join(', ')}. ${listKnown(`${what}s`, unknown[0], known)}`,
-  );
+  const hint = listKnown(`${what}s`, unknown[0], known);
+  throw workerError('BadConfiguration', `${file} has no ${what} named ${unknown.join(', ')}. ${hint}`);
 }
 
 function byQueue(clusters: readonly ClusterConfig[]): ClustersByQueue {
@@ -50,7 +48,10 @@ function byQueue(clusters: readonly ClusterConfig[]): ClustersByQueue {
   return queues;
 }
 
-/** The workflow code with the shared queues of the entire inventory, because any worker may run any workflow. */
+/**
+ * Adds the shared task queues of the entire inventory to the workflow bundle, because any worker may run any cluster's
+ * workflow.
+ */
 export async function withSharedQueues(
   bundle: WorkflowBundle,
   { clusters }: Inventory,

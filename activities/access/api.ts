@@ -97,7 +97,10 @@ export async function checkCredential({ name, api }: ClusterConnection): Promise
   return [good('credential', `${what} is valid until ${end}`)];
 }
 
-/** An unreadable file is reported by the API check. */
+/**
+ * Returns the validity period of the kubeconfig's client certificate. Errors are ignored, because the API check reports
+ * an unreadable file.
+ */
 function certificateValidity({ kubeconfig, context }: ClusterConnection['api']): Validity | undefined {
   try {
     const { certData, certFile } = loadKubeconfig(kubeconfig, context).getCurrentUser() ?? {};
@@ -153,7 +156,8 @@ function checkOf(file: string, lacking: Permission[], cluster: string): Check {
 function describePermission({ attributes }: Permission): string {
   const { verb, resource, subresource, name, namespace } = attributes;
   const what = [resource, subresource, name].filter(Boolean).join('/');
-  return `${verb} ${what}${namespace === undefined ? '' : ` in ${namespace}`}`;
+  const scope = namespace === undefined ? '' : ` in ${namespace}`;
+  return `${verb} ${what}${scope}`;
 }
 
 function permissionsOf({ metadata: { namespace }, rules = [] }: Manifest, file: string): Permission[] {

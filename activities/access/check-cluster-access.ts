@@ -28,7 +28,7 @@ export async function checkClusterAccess(
   ]);
   const { cluster } = access;
   const { mismatch, externalEtcd, systemdEtcd } = installation;
-  // The other checks would name the wrong programs and permissions.
+  // On the wrong platform, report only the mismatch. The other checks would name the wrong programs and permissions.
   if (mismatch)
     return [
       wrong(
@@ -47,7 +47,10 @@ export async function checkClusterAccess(
   return [...checks, ...etcd.checks, await checkSnapshotStorage(cluster, etcd.sizes), ...bucket];
 }
 
-/** `checkApi` reports an API that does not respond. */
+/**
+ * Warns about an untested Kubernetes version. Returns no check if the API does not respond, because `checkApi` reports
+ * that.
+ */
 async function checkKubernetesVersion(access: ClusterAccess): Promise<Check[]> {
   const { testedKubernetes } = platformOf(access.cluster);
   if (!testedKubernetes) return [];

@@ -23,7 +23,10 @@ export interface AccessOptions {
 
 /** How many of the `otherClusters` a worker checks at once. With more, they could time out for lack of CPU. */
 const CONCURRENCY = 16;
-/** After a longer wait, the check of an unreachable cluster might outlast the activity. */
+/**
+ * How long a check may wait to start. If it started later, the check of an unreachable cluster might outlast the
+ * activity.
+ */
 const MAX_WAIT_MS = 5000;
 
 /** Approvers, keys and notifiers are real even for simulated clusters. */

@@ -6,7 +6,10 @@ import { type Manifest, ownManifests, type OwnNames } from './own-names.ts';
 
 const directory = join(import.meta.dirname, '../../deploy/rbac');
 
-/** A platform's objects by file, with the cluster's names filled in. `pods`: include the pod transport's. */
+/**
+ * Returns a platform's RBAC objects by file, with the cluster's names filled in. With `pods`, the objects for the pod
+ * transport are included.
+ */
 export function readManifests(
   own: OwnNames,
   { pods, ...on }: { pods: boolean } & OnPlatform,
@@ -21,7 +24,10 @@ export function readManifests(
   );
 }
 
-/** The pod transport has one file for all platforms. */
+/**
+ * Removes the rules for API groups that the platform lacks. This is needed because all platforms share one manifest
+ * file for the pod transport.
+ */
 function withoutRules(manifest: Manifest, groups: string[]): Manifest {
   const rules = manifest.rules?.filter(({ apiGroups }) => !apiGroups.some((one) => groups.includes(one)));
   return rules ? { ...manifest, rules } : manifest;

@@ -87,10 +87,11 @@ async function checkHostOverSsh(
   const output = new Map(result.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
   if (output.get('cpr-user') !== '0' || !output.has('cpr-done')) return faultOf(result, cluster, address);
   const missing = [...result.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
+  const packageHint = missing.includes('crictl') ? ' The package cri-tools has crictl.' : '';
   if (missing.length > 0)
     return {
       fault: `missing commands: ${missing.join(', ')}`,
-      remedy: `Install the missing commands on the master: node scripts need them.${missing.includes('crictl') ? ' The package cri-tools has crictl.' : ''}`,
+      remedy: `Install the missing commands on the master: node scripts need them.${packageHint}`,
     };
   return { hasOldJq: output.has('cpr-old') };
 }
@@ -112,13 +113,15 @@ function faultOf(result: ClassifiedResult, { name, ssh }: ClusterConnection, add
       fault: `SSH login as ${ssh.user} was denied`,
       remedy: `Add the worker's public key to the authorized keys of ${ssh.user} on every master, and check \`ssh.config\`. For another user, run \`cpr setup ${name} --user NAME\`.`,
     };
+  const lastError = redact(lastLine(stderr), 200);
+  const exitCode = `exit code ${code}`;
   if (/sudo/.test(stderr) || reason === undefined)
     return {
-      fault: `${ssh.user} cannot run \`sudo -n\`: ${redact(lastLine(stderr), 200) || `exit code ${code}`}`,
+      fault: `${ssh.user} cannot run \`sudo -n\`: ${lastError || exitCode}`,
       remedy: `Allow passwordless sudo in /etc/sudoers.d: \`${ssh.user} ALL=(ALL) NOPASSWD: ALL\`.`,
     };
   return {
-    fault: `SSH cannot connect to ${address}: ${redact(lastLine(stderr), 200) || (cut ?? `exit code ${code}`)}`,
+    fault: `SSH cannot connect to ${address}: ${lastError || (cut ?? exitCode)}`,
     remedy:
       'Check the address in the inventory and the network path from the worker to port 22 on the master.',
   };
@@ -126,7 +129,9 @@ function faultOf(result: ClassifiedResult, { name, ssh }: ClusterConnection, add
 
 type Problem = [sentence: string, remedy: string];
 
-/** Checks what backups and a restore need on these masters. `sizes`: of the databases of the members that respond. */
+/**
+ * Checks what backups and a restore need on these masters. Also returns the database size of each member that responds.
+ */
 export async function checkEtcd(
   access: NodeAccess,
   nodes: string[],

@@ -91,7 +91,7 @@ async function removeProbes(bucket: Bucket, prefix: string, own: string): Promis
   using store = await openStore(bucket, AbortSignal.timeout(CLEANUP_MS));
   await store.remove(own);
   for (const name of (await store.list(prefix)).keys()) {
-    // Release 0.3.0 added no time.
+    // Release 0.3.0 did not add a timestamp to the object's name, so such an object always counts as abandoned.
     const [isProbe, time = 0] = /^[\da-f-]{36}(?:_(\d+))?$/.exec(name.slice(prefix.length)) ?? [];
     if (isProbe && Date.now() - Number(time) > ABANDONED_MS) await store.remove(name);
   }

@@ -18,7 +18,7 @@ import { eachCopy, removeCopy } from '../connections/storage/copies.ts';
 import { type ObjectStore, StorageError } from '../connections/storage/object-store.ts';
 import { backupLocation, openStore } from '../connections/storage/stores.ts';
 
-/** A diagnosis must not wait for the storage. */
+/** The timeout for reading the backup status. It is short, so that slow storage does not delay a diagnosis. */
 const READ_MS = 5000;
 /** How far back to look for a tested backup. */
 const MAX_RECORDS = 60;

@@ -28,7 +28,7 @@ import { whyNoRebuild } from '../control-plane-rebuild/backup.ts';
 
 /** Enough for 8 GB on a slow disk and a slow link. A stalled connection times out much earlier. */
 const SCRIPT_MS = 3 * 3600_000;
-/** The control plane's files, and the growth of the database. */
+/** Added to the size limit of the archive, to allow for the control plane's files and for growth of the database. */
 const ARCHIVE_MARGIN = 1024 ** 3;
 
 const INSPECT_MS = 45_000;
@@ -63,7 +63,7 @@ export async function takeBackup(
   let total = 0;
   const onReadBack = (bytes: number) =>
     reportProgress([`reading the backup back: ${progressOf(bytes, total)}`]);
-  // Only a cluster with `snapshots` has a store.
+  // `snapshots` is defined here, because a cluster without it has no backup store.
   const key = {
     cluster,
     kind: 'backup',
@@ -85,7 +85,7 @@ export async function takeBackup(
   return { path: store.pathOf(nameOf(record)), record };
 }
 
-/** Checks the snapshot in the archive as it passes. */
+/** Streams the backup archive from the master to `write`, and verifies the snapshot in it on the way. */
 async function receive(
   { cluster, transport, signal }: ClusterAccess,
   { node, clusterId, memberId, status, witness }: BackupSource,
@@ -129,7 +129,7 @@ async function rebuildOf({ cluster }: ClusterAccess, files: Buffer): Promise<Reb
 
 type Versions = Omit<BackupDetails['versions'], 'etcd'>;
 
-/** A backup does not depend on the API. */
+/** Reads the cluster's versions from the API. Errors are ignored, because a backup must not depend on the API. */
 async function readVersions(access: ClusterAccess): Promise<Versions> {
   const signal = AbortSignal.any([access.signal, AbortSignal.timeout(5000)]);
   const versions: Versions = {};

@@ -14,9 +14,9 @@ export interface ClusterConnection extends OnPlatform {
   /** A kubeconfig on the worker's host, for the identity in deploy/rbac/. */
   api: { kubeconfig: string; context?: string };
   /**
-   * `config` is passed to `ssh -F`; without it, ssh reads its default files. `settingsOf` is never in the inventory: it
-   * names the host whose SSH settings also apply to worker nodes. Nor is `isExact`, with which no other address of a
-   * master is tried.
+   * `config` is passed to `ssh -F`; without it, ssh reads its default files. cpr sets the last two fields itself, and
+   * they are never in the inventory: `settingsOf` names the host whose SSH settings also apply to worker nodes, and
+   * `isExact` prevents trying other addresses of a master.
    */
   ssh: { user: string; config?: string; settingsOf?: string; isExact?: true };
   /** How scripts reach a master. Defaults to SSH. */

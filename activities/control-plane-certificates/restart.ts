@@ -26,7 +26,8 @@ export async function restartControlPlane(
   { pins: { runId, mode, masters }, node, timeoutMs }: RenewalPlanInput & { node: string; timeoutMs: number },
 ): Promise<ActivityResult> {
   const stopped: string[] = [];
-  // A renewal that can wait began on a healthy cluster, so there a new fault must block it.
+  // Only an urgent renewal may finish despite an etcd fault. Any other renewal began on a healthy cluster, so a new
+  // fault must block it.
   const findEtcdFault = mode === 'urgent' ? watchForEtcdFault(access, [node]) : undefined;
   const advance = async () => {
     // The script decides, because only the node knows whether an earlier attempt has already stopped anything.
@@ -50,8 +51,6 @@ export async function restartControlPlane(
   if (waiting !== '' && !fault)
     throw failure('NotYetHealthy', `${node}, after ${timeoutMs / 1000} s: ${waiting}`);
   const what = stopped.length === 0 ? 'no container needed a restart' : `restarted ${listOf(stopped)}`;
-  return {
-    changed: stopped.length > 0,
-    sentence: `${node}: ${what}, ${fault ? `but ${fault}` : 'and all components are healthy'}`,
-  };
+  const health = fault ? `but ${fault}` : 'and all components are healthy';
+  return { changed: stopped.length > 0, sentence: `${node}: ${what}, ${health}` };
 }

@@ -98,7 +98,8 @@ async function restoreData(access: ClusterAccess, { pins }: RebuildInput): Promi
       yield bytes;
     }
   }
-  // A thousand more per second of the backup's age, so that restoring it twice does not repeat revisions.
+  // The revision bump grows by 1,000 per second of the backup's age, so that restoring a backup twice does not reuse
+  // revisions.
   const bump = 1_000_000_000 + Math.max(0, Date.now() - Date.parse(time));
   const peerUrl = `https://${hostAndPort(pins.machine.address, settings.ports.peer)}`;
   const command: Command = [
@@ -115,7 +116,9 @@ async function restoreData(access: ClusterAccess, { pins }: RebuildInput): Promi
   );
 }
 
-/** With its files in place, the machine is a master to the scripts of the other runbooks. */
+/**
+ * Runs a script of another runbook. These scripts expect a master, which the machine is once its files are installed.
+ */
 function runOnMaster(access: ClusterAccess, { machine, runId }: RebuildParameters, command: Command) {
   return runScript(access, machine.name, command, 240_000, runId);
 }
@@ -123,7 +126,7 @@ function runOnMaster(access: ClusterAccess, { machine, runId }: RebuildParameter
 async function start(access: ClusterAccess, { pins }: RebuildInput): Promise<ActivityResult> {
   const { name, address } = pins.machine;
   const { committed } = await runOnMachine(access, pins, ['commit-rebuild.sh', 'status']);
-  // Afterwards, the machine itself responds at the endpoint.
+  // Probe for the old control plane only before the commit. Afterward, the new machine itself responds at the endpoint.
   if (committed !== 'yes') {
     const backup = approvedBackup(access, pins);
     const signs = signsOfLife(await probePorts(access, name, probeOf(backup)), backup.contents.settings);

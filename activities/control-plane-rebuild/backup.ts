@@ -113,7 +113,10 @@ function readCertificates(files: Files, directory: string): Pick<BackupContents,
   };
 }
 
-/** The backup's files, for the only member under the machine's node name. `change-address.sh` changes the main address. */
+/**
+ * Adapts the backup's files so that the machine is the only etcd member, under its own node name. The primary address
+ * is changed separately, by `change-address.sh`.
+ */
 export function filesForMachine(
   files: Files,
   { machine: { name, address, secondAddress }, hostname }: Pick<RebuildParameters, 'machine' | 'hostname'>,

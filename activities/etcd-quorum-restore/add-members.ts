@@ -8,7 +8,7 @@ import { type Admission, inspectMember, type RestoreContext, runOn } from './con
 /** Adds these fenced masters to the restored cluster, where no operator does. etcd accepts one learner at a time. */
 export async function addMembers(context: RestoreContext, nodes: string[]): Promise<Admission> {
   const { first, runId } = context.pins;
-  // The script refuses unless this run has restored the member that it asks.
+  // This call only lists the members. The script refuses unless this run restored the member that it queries.
   const listed = await runOn(context, first, ['promote-learner.sh', 0, 'nobody'], 2);
   const { self, members } = parseMembers(requireValue(listed, 'members'));
   for (const node of nodes) {
@@ -26,7 +26,9 @@ export async function restartApiServer(context: RestoreContext, node: string): P
   await runOn(context, node, [etcdScripts.join, 'finish']);
 }
 
-/** The plan lacks the URL of a master that was unreachable. */
+/**
+ * Returns the peer URL from the plan. If the master was unreachable during planning, the URL is read from the master.
+ */
 async function peerUrlOn(context: RestoreContext, node: string): Promise<string> {
   const peerUrl = context.pins.peerUrls?.[node] ?? (await inspectMember(context, node)).peerUrl;
   if (peerUrl === undefined)

@@ -42,10 +42,11 @@ async function admitThroughOperator(context: RestoreContext, nodes: string[]): P
   const absent = manifest === 'missing' ? 'no-manifest' : 'not-added';
   for (let poll = 0; poll < POLLS && membership.memberOf(node)?.learner !== false; poll++) {
     const { lastError } = await runOn(context, node, ['release-etcd.sh', ...membership.podRevisions(node)]);
+    const obstacle = stuckMessages[membership.memberOf(node) ? 'learner' : absent];
     reportWaiting([
       membership.operatorInactive
         ? 'for the etcd operator to acquire its leader lease, which takes about three minutes after a restore'
-        : `for ${node} to join (now: ${stuckMessages[membership.memberOf(node) ? 'learner' : absent]} ${node})`,
+        : `for ${node} to join (now: ${obstacle} ${node})`,
       ...(lastError ? [`for etcd on ${node} to restart (last error: ${lastError})` as const] : []),
     ]);
     if (membership.operatorInactive && poll % 3 === 0) await wakeControlPlane(context);

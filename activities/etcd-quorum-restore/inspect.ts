@@ -42,7 +42,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
   const copy = stored.known ? stored.value : undefined;
   const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
   const matched = accessOn(access.cluster).matchPeers(inspected, all);
-  // An operator installs etcd on a blank master by itself.
+  // Blank masters are included only if an operator will install etcd on them.
   const masters = platformOf(access.cluster).members.promotesLearners
     ? matched
     : withoutBlankMasters(matched);

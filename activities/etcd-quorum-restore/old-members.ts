@@ -49,8 +49,6 @@ export async function fenceOldMember(context: RestoreContext, node: string): Pro
     directory = quarantineDirectory(context.pins, node),
   } = await runOn(context, node, ['fence-etcd.sh', 0, clusterId]);
   const found = data === 'moved' ? `its old data is in ${directory}` : 'it has no old data in place';
-  return {
-    changed: changed === 'yes',
-    sentence: `${node} is back; ${found}.${data === 'moved' ? vendorRestoreWarning(directory, context.pins) : ''}`,
-  };
+  const warning = data === 'moved' ? vendorRestoreWarning(directory, context.pins) : '';
+  return { changed: changed === 'yes', sentence: `${node} is back; ${found}.${warning}` };
 }

@@ -48,11 +48,16 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
 }
 
 /** Settings that kubeadm lets a site change. */
-function parseManifest({ memberDirectory, peerUrl = '', forcesNewCluster }: Values): Partial<EtcdNodeState> {
+function parseManifest({
+  memberDirectory = '',
+  peerUrl = '',
+  forcesNewCluster,
+}: Values): Partial<EtcdNodeState> {
+  const isCustomDirectory = memberDirectory !== '' && memberDirectory !== `${defaultDataDirectory}/member`;
+  const isValidPeerUrl = /^https?:\/\/[\w.:[\]-]+$/.test(peerUrl) && URL.canParse(peerUrl);
   return {
-    ...(memberDirectory &&
-      memberDirectory !== `${defaultDataDirectory}/member` && { memberDirectory: verbatim(memberDirectory) }),
-    ...(/^https?:\/\/[\w.:[\]-]+$/.test(peerUrl) && URL.canParse(peerUrl) && { peerUrl }),
+    ...(isCustomDirectory && { memberDirectory: verbatim(memberDirectory) }),
+    ...(isValidPeerUrl && { peerUrl }),
     ...(forcesNewCluster === 'yes' && { forcesNewCluster: true }),
   };
 }
@@ -139,7 +144,10 @@ function fileOf({ all, first, number }: Facts) {
   };
 }
 
-/** A damaged file may lack the installation's objects, too. */
+/**
+ * Whether the data is that of a newly initialized, empty cluster. A damaged file may also lack the installation's
+ * objects, so the file must have a readable revision.
+ */
 function isOfEmptyCluster({ first, number }: Facts): boolean {
   return first('empty') === 'yes' && number('revision') > 0;
 }
@@ -164,6 +172,7 @@ function databaseOf(facts: Facts): Database {
   const { all, number } = facts;
   const until = isoTimestamp(number('databaseHeartbeat'));
   const [bytes, applied] = [number('databaseBytes'), number('applied')];
+  const isStale = applied > 0 && applied < requiredIndex(facts);
   return {
     revision: number('revision'),
     members: membersIn(facts),
@@ -171,7 +180,7 @@ function databaseOf(facts: Facts): Database {
     ...(until && { until }),
     ...(bytes > 0 && { bytes }),
     ...(applied > 0 && { applied }),
-    ...(applied > 0 && applied < requiredIndex(facts) && { stale: true }),
+    ...(isStale && { stale: true }),
   };
 }
 

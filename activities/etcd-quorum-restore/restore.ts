@@ -80,7 +80,8 @@ export async function startQuorum(context: RestoreContext): Promise<ActivityResu
   const starts = startsOf(context.pins);
   await recheckPreconditions(context, checkBeforeStart);
   for (const { node, path } of starts) await runOn(context, node, ['start-etcd.sh', path], 15);
-  // A pod that waits for its member is harmless, and this is the state that EtcdRecovery expects.
+  // Release the fenced masters. Their etcd pods only wait for a member, which is harmless and is the state that
+  // EtcdRecovery expects.
   if (!restore && !platformOf(context.pins).members.startsWithoutData)
     for (const node of fenced) await runOn(context, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));

@@ -50,7 +50,9 @@ export async function updateMember(
   const wanted = forward ? 'updated' : 'listed';
   const how = forward ? 'update' : 'restore';
   const changed = await change(access, params, { how, from, to, wanted });
-  const sentence = `member ${member.id} of ${params.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${survivorsIn(params, ' and ')}`;
+  const has = changed ? 'now has' : 'already has';
+  const result = `member ${member.id} of ${params.target.node} ${has} the peer URL ${to.join(', ')}`;
+  const sentence = `${result}: confirmed by ${survivorsIn(params, ' and ')}`;
   return { changed, sentence };
 }
 
@@ -101,7 +103,7 @@ function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
   const reports = seen.map(({ name, view: { members } }) => {
     if (!members.known) return `${name} does not respond (${redact(members.why)})`;
     const member = members.value.find((one) => one.id === id);
-    return `${name} ${member ? `lists it at ${member.peerUrls.join(', ')}` : 'no longer lists it'}`;
+    return member ? `${name} lists it at ${member.peerUrls.join(', ')}` : `${name} no longer lists it`;
   });
   return failure(
     'MembershipUnclear',
@@ -121,7 +123,8 @@ export async function quarantineEtcd(
   if (values['data'] !== 'moved') {
     return { changed, directory, sentence: `etcd on ${node} had no data to quarantine` };
   }
-  const sentence = `the etcd data on ${node} ${changed ? 'was moved' : 'was already moved'} to ${directory} and stays there until it is deleted manually`;
+  const moved = changed ? 'was moved' : 'was already moved';
+  const sentence = `the etcd data on ${node} ${moved} to ${directory} and stays there until it is deleted manually`;
   return { changed, directory, sentence };
 }
 

@@ -50,10 +50,9 @@ function describeCopy(
   isNew: boolean,
   removed: number,
 ): string {
+  const deleted = removed === 1 ? 'copy was deleted' : 'copies were deleted';
   const retention =
-    removed === 0
-      ? ''
-      : `; ${removed} older ${removed === 1 ? 'copy was' : 'copies were'} deleted, per the inventory's retention setting`;
+    removed === 0 ? '' : `; ${removed} older ${deleted}, per the inventory's retention setting`;
   const done = isNew ? 'the snapshot was copied to' : 'the copy for this run already exists at';
   return `${done} ${path}, encrypted for ${shownRecipient(recipient)}${retention}`;
 }

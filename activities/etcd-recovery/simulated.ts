@@ -151,7 +151,7 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
       const id = pins.target.member?.id;
       if (!model.members.some((member) => member.id === id)) return unchanged(`${id} is no longer listed.`);
       model.members = model.members.filter((member) => member.id !== id);
-      // Its successor gets a copy of a survivor's file.
+      // The replacement member receives a copy of a surviving member's database, so its file has the same size.
       const { fileBytes = {} } = model.database ?? {};
       fileBytes[pins.target.node] = spaceOn(model, pins.executor.node).fileBytes;
       return change(cluster, `remove ${id}`, `Removed ${id}.`);

@@ -41,8 +41,9 @@ export async function defragmentNext(
   const values = await callMember(access, params, node, ['defragment-etcd.sh', ...sizes], DEFRAGMENT_MS);
   const [before, after] = [Number(values['before']), Number(values['file'])].map(sizeOf);
   const changed = values['changed'] === 'yes';
-  const sentence = `the etcd database on ${node} is ${after}${changed ? ` (was ${before})` : ''}, with ${sizeOf(inUseBytes)} in use`;
-  // The next step measures every member again before it disarms the alarm.
+  const size = changed ? `${after} (was ${before})` : after;
+  const sentence = `the etcd database on ${node} is ${size}, with ${sizeOf(inUseBytes)} in use`;
+  // An estimate is enough here, because the next step measures every member again before it disarms the alarm.
   const done = large.length === 1 && Number(values['file']) <= defragmentedSizeLimit(next);
   return { changed, done, sentence };
 }
@@ -74,7 +75,7 @@ export async function disarmNoSpace(
   return { changed: changed === 'yes', sentence };
 }
 
-/** Also true so close to the quota that the next large object would raise the alarm again. */
+/** Also true just below the quota, where the next large object would raise the alarm again. */
 export function isOverQuota({ fileBytes, quotaBytes }: MemberMeasurement): boolean {
   return fileBytes >= 0.95 * quotaBytes;
 }

@@ -47,11 +47,14 @@ export async function verifySpace(
     { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal, goal: 'for etcd to accept writes' },
   );
   const { hash, revision } = await verifySameHash(access, last.members);
+  const isSingleMember = last.members.length === 1;
+  const database = isSingleMember ? 'the database' : "every member's database";
+  const dataState = isSingleMember ? 'the data is readable' : 'all members hold the same data';
   const postconditions = [
     `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
-    `${last.members.length === 1 ? 'the' : "every member's"} database is below its quota: ${last.members.map(describeUsage).join(', ')}`,
+    `${database} is below its quota: ${last.members.map(describeUsage).join(', ')}`,
     `etcd commits writes: its revision went from ${startRevision} to ${revisionOf(last.members)}`,
-    `${last.members.length === 1 ? 'the data is readable' : 'all members hold the same data'}: hash ${hash} at revision ${revision}`,
+    `${dataState}: hash ${hash} at revision ${revision}`,
   ];
   const notes = [growthWarning(first ?? last, last), await outlookNow(access, last.members)];
   const outlook = notes.filter(Boolean).join(' ');
@@ -64,12 +67,13 @@ export async function verifySpace(
 }
 
 function faultsOf(members: MemberMeasurement[]): string[] {
-  return members.flatMap((member) => [
-    ...(member.noSpaceAlarms === 0
-      ? []
-      : [`${member.node} reports the NOSPACE alarm or could not list its alarms`]),
-    ...(isOverQuota(member) ? [`the database on ${member.node} is over its quota`] : []),
-  ]);
+  const faults: string[] = [];
+  for (const member of members) {
+    if (member.noSpaceAlarms !== 0)
+      faults.push(`${member.node} reports the NOSPACE alarm or could not list its alarms`);
+    if (isOverQuota(member)) faults.push(`the database on ${member.node} is over its quota`);
+  }
+  return faults;
 }
 
 function describeUsage({ node, fileBytes, quotaBytes }: MemberMeasurement): string {
@@ -92,11 +96,13 @@ async function verifySameHash(access: ClusterAccess, members: MemberMeasurement[
     const [one] = hashes;
     const isComparable = hashes.every(({ compactRevision }) => compactRevision === one?.compactRevision);
     if (one && isComparable && hashes.every(({ hash }) => hash === one.hash)) return one;
-    if (isComparable || tries === HASH_TRIES)
-      throw failure(
-        'NotYetHealthy',
-        `${isComparable ? "the members' data differs" : 'the members are compacted to different revisions, so their hashes cannot be compared'} at revision ${revision}: ${hashes.map(({ memberId, hash }) => `${memberId} has ${hash}`).join(', ')}`,
-      );
+    if (isComparable || tries === HASH_TRIES) {
+      const problem = isComparable
+        ? "the members' data differs"
+        : 'the members are compacted to different revisions, so their hashes cannot be compared';
+      const byMember = hashes.map(({ memberId, hash }) => `${memberId} has ${hash}`).join(', ');
+      throw failure('NotYetHealthy', `${problem} at revision ${revision}: ${byMember}`);
+    }
   }
 }
 

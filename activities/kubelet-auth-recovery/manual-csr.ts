@@ -153,7 +153,8 @@ export async function signKubeletCertificate(
   const { file = '', issuedAt = '' } = values;
   if (!/^\d{1,12}$/.test(issuedAt))
     throw failure('OutcomeUnknown', `${run.node}: the script did not report when the certificate was signed`);
-  const sentence = `the kubelet on ${run.node} ${changed ? 'now' : 'already'} has ${file}, signed by ${issuer.path}`;
+  const has = changed ? 'now has' : 'already has';
+  const sentence = `the kubelet on ${run.node} ${has} ${file}, signed by ${issuer.path}`;
   return { changed, sentence, issuedAt: new Date(Number(issuedAt) * 1000).toISOString() };
 }
 
@@ -173,6 +174,7 @@ export async function installKubeletCertificate(
   const { changed } = await runScript(access, input, 'install-certificate.sh', [publicKeySha256], {
     input: certificate,
   });
-  const sentence = `the certificate from CSR ${name} ${changed ? 'is now' : 'was already'} installed for the kubelet on ${node}`;
+  const installed = changed ? 'is now installed' : 'was already installed';
+  const sentence = `the certificate from CSR ${name} ${installed} for the kubelet on ${node}`;
   return { changed, sentence };
 }

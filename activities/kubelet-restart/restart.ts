@@ -32,7 +32,8 @@ export async function keepKubeletTraces(
 ): Promise<ActivityResult & { directory: string }> {
   const { changed, values } = await runScript(access, run, 'keep-kubelet-traces.sh');
   const { directory = '' } = values;
-  const sentence = `kubelet diagnostics on ${run.node} ${changed ? 'were saved' : 'are already saved'} in ${directory}`;
+  const saved = changed ? 'were saved' : 'are already saved';
+  const sentence = `kubelet diagnostics on ${run.node} ${saved} in ${directory}`;
   return { changed, sentence, directory };
 }
 
@@ -72,7 +73,8 @@ export async function restartStalledKubelet(
   });
   const startedAt = startTimeIn(values, run.node, 'started');
   const stacks = values['stacks'] === 'yes' ? '; stack traces of the hung kubelet are in the journal' : '';
-  const sentence = `the kubelet on ${run.node} was ${changed ? 'started' : 'already started'} at ${startedAt}${stacks}`;
+  const started = changed ? 'started' : 'already started';
+  const sentence = `the kubelet on ${run.node} was ${started} at ${startedAt}${stacks}`;
   return { changed, sentence, startedAt };
 }
 

@@ -23,7 +23,10 @@ export function createReplacementActivities(registry: ClusterRegistry, save: Sav
     ),
     removeMaster: onMasters((access, { pins }) => removeMaster(access, pins)),
     recordMaster: onMasters((access, input: RecordInput) => recordMaster(access, input, save)),
-    /** One activity, so that the keys never leave the worker's memory. */
+    /**
+     * Reads and installs the keys in one activity, so that they are only in the worker's memory and never in the
+     * history.
+     */
     copySharedFiles: onMachine(async (access, { pins }: JoinActivityInput) => {
       const values = await exportApproved(access, pins, 'keys');
       return await installFiles(

@@ -8,7 +8,7 @@ import { kubeadmApiOf } from '../cluster/new-machine/inspect.ts';
 import { kubeletFlagsIn, manifestPath, parseYamlFile } from '../cluster/new-machine/settings.ts';
 
 export interface JoinInput {
-  /** Of the master whose settings are copied. */
+  /** The files of the master whose settings are copied. */
   files: Files;
   settings: MasterSettings;
   members: Pick<EtcdMember, 'name' | 'peerUrls'>[];
@@ -23,10 +23,13 @@ const podSchema = z.object({
   }),
 });
 
-/** In other flags, such as a token issuer, a master's address must be the same on all masters. */
+/**
+ * The flags that contain the master's own address, which is replaced. An address in any other flag, such as the token
+ * issuer, must be the same on all masters.
+ */
 const ownAddressFlag =
   /^--((advertise|bind)-address|(listen|advertise|initial-advertise)-[a-z-]+-urls)=|^--etcd-servers=[^,]*$/;
-/** kubeadm sets these, or they describe the other machine. */
+/** Kubelet flags that are not copied, because kubeadm sets them or they describe the source machine. */
 const ownKubeletFlags = new Set([
   'hostname-override',
   'provider-id',
@@ -127,7 +130,7 @@ function joinConfiguration(input: JoinInput): object {
     nodeRegistration: {
       name: machine.name,
       criSocket: settings.runtimeEndpoint,
-      // The images that the pods really use have been checked.
+      // kubeadm need not pull its default images. The images that the pods actually use were checked earlier.
       imagePullPolicy: 'Never',
       ignorePreflightErrors: [...ignoredChecks, 'DirAvailable--etc-kubernetes-manifests'],
       kubeletExtraArgs: apiVersion.endsWith('v1beta3')

@@ -76,10 +76,8 @@ async function settleLastAttempt(
 async function listMembers(access: NodeAccess, pins: JoinParameters): Promise<EtcdMember[]> {
   const lists = (await readAllMembers(access, pins)).map(({ name, view: { self, members } }) => {
     if (members.known && valueOf(self)?.clusterId === pins.clusterId) return members.value;
-    throw failure(
-      'MembershipUnclear',
-      `etcd on ${name} ${members.known ? 'belongs to another cluster' : `does not respond: ${members.why}`}`,
-    );
+    const problem = members.known ? 'belongs to another cluster' : `does not respond: ${members.why}`;
+    throw failure('MembershipUnclear', `etcd on ${name} ${problem}`);
   });
   return [...new Map(lists.flat().map((member) => [member.id, member])).values()];
 }

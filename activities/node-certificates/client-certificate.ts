@@ -51,7 +51,7 @@ async function queryRunningKubelet(round: Round, node: string): Promise<KubeletC
       `${node}: the kubelet is not running, so it cannot request a certificate`,
     );
   if (status.cannotAsk === undefined) return status;
-  // In that case, any CSR in the node's name was created by someone else.
+  // This kubelet cannot create a CSR, so any CSR in the node's name was created by someone else.
   const because = `the API server does not accept its bootstrap credential: ${status.cannotAsk}`;
   throw failure('PreconditionFailed', `${node}: the kubelet cannot request a certificate because ${because}`);
 }

@@ -117,7 +117,8 @@ async function verifyConditions(
 
 async function checkOtherMasters(dependencies: Dependencies, input: ActionInput) {
   const { master, observation } = await observeTarget(dependencies, input);
-  // The plan confirmed that this is the only master, which may not be possible while a step has stopped it.
+  // The check is skipped for a single master. That count was confirmed during planning, and may be impossible to
+  // confirm while a step has stopped the master.
   const found = input.masters === 1 ? undefined : checkMayChange(master, observation);
   return { missing: found ? [found.because] : [] };
 }

@@ -48,7 +48,8 @@ async function runRepairScript(
   const call = { node, runId, script, args, timeoutMs: action.timeoutSeconds * 1000, signal };
   let values = await transport.run(call);
   if (values['needsInput'] !== undefined) {
-    // Like a verification, this reads with the worker's own scripts. The approved IDs bind the result.
+    // Like a verification, this read uses the worker's own scripts instead of the approved ones. That is safe, because
+    // only the differences with the approved IDs are reverted.
     const input = await withCluster(registry, { cluster }, (access) =>
       revertInput(access, node, args.slice(3)),
     );
@@ -61,7 +62,7 @@ async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input
   const { action, soakMs } = input;
   let checks = 0;
   const check = async () => {
-    // The comparison would slow down the programs that are starting.
+    // Only some checks compare the configuration, because the comparison slows down the programs that are starting.
     const options = { withHosts: true, withDifferences: ++checks % CHECKS_PER_COMPARISON === 0 };
     return checkRepair(input, await observeControlPlane(cluster, transport, signal, options));
   };

@@ -42,7 +42,7 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
       try {
         return markSimulated(await onCluster(file, signal, work), observationDelayMs + waitMs);
       } finally {
-        // After the file is unlocked, so that concurrent calls time out together.
+        // Wait only after the file is unlocked, so that concurrent calls time out together.
         if (waitMs > 0) await sleep(waitMs, signal);
       }
     });
@@ -79,7 +79,10 @@ async function failIfRequested(cluster: SimulatedCluster): Promise<void> {
   throw failure('NodeScriptFailed', 'simulated failure, as requested with "cpr practice fail"');
 }
 
-/** Later steps count too: the named one may be over, or may only start a workflow and never reach the cluster. */
+/**
+ * Whether the step that is set to fail, or a later one, is running. Later steps count because the named step may
+ * already have finished, or may only start a workflow and never access the cluster.
+ */
 export function isDue({ step }: FailingStep, steps: readonly Pick<StepState, 'id' | 'state'>[]): boolean {
   const first = typeof step === 'number' ? step - 1 : steps.findIndex(({ id }) => id === step);
   return first >= 0 && steps.slice(first).some(({ state }) => state === 'running');

@@ -26,7 +26,7 @@ export function injectFault(
     const { failingStep } = cluster;
     if (!add) reset(cluster, failingStep && { failingStep });
     const etcd = requireEtcd(cluster);
-    // Any fault may be the one that costs the quorum.
+    // Set the time of the last write before every fault, because any fault may cause the loss of quorum.
     if (hasQuorum(etcd)) etcd.model.lastWriteAt = new Date(Date.now() - OUTAGE_AGE_MS).toISOString();
     fault.inject(etcd, node, new Date());
   });

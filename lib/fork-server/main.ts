@@ -1,7 +1,10 @@
 import type { CommandResult } from '../command-limits.ts';
 import { type ProcessOptions, runProcess } from '../process.ts';
 
-/** The fork server's process. It must import little, because its size is what each command costs. */
+/**
+ * The fork server's process. It must import few modules, because the time to fork each command grows with its memory
+ * size.
+ */
 
 export type ForkOptions = Pick<
   ProcessOptions,

@@ -134,9 +134,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
     ...(approvers && { approvers: toApprovers(approvers, baseDir) }),
     policy: toPolicy(written, site),
     etcd: toEtcdPolicy(written),
-    ...ifDefined({ taskQueue }),
-    ...(alerts && { alerts }),
-    ...(azure && { azure }),
+    ...ifDefined({ taskQueue, alerts, azure }),
   };
   if (written.simulated !== undefined) {
     const nodes = Object.fromEntries(masters.map((master) => [master, {}]));
@@ -162,13 +160,13 @@ function toClusterAccess(
     nodePod,
     recordConfiguration,
   } = written;
+  const sshConfig = ssh.config === undefined ? {} : { config: resolve(baseDir, ssh.config) };
   return {
     ...(platform && { platformName: platform }),
     api: { ...api, kubeconfig: resolve(baseDir, api.kubeconfig) },
-    ssh: { user: ssh.user, ...(ssh.config === undefined ? {} : { config: resolve(baseDir, ssh.config) }) },
+    ssh: { user: ssh.user, ...sshConfig },
     ...(nodeAccess === 'pod' && { nodeAccess }),
-    ...(nodePod && { nodePod }),
-    ...ifDefined({ recordConfiguration }),
+    ...ifDefined({ nodePod, recordConfiguration }),
     masters: written.masters,
     ...(snapshots && { snapshots: { ...snapshots, directory: resolve(baseDir, snapshots.directory) } }),
     ...(backups && { backups: toBackups(backups, baseDir) }),
@@ -188,7 +186,7 @@ function toBackups(
 }
 
 function toPolicy({ approvals, policy, notify, simulated, managedBy }: WrittenCluster, site: Site): Policy {
-  // A rehearsal must not wake anyone unless that is asked for.
+  // A practice cluster must not page anyone, unless its `notify` lists a PagerDuty notifier explicitly.
   const isDefault = (name: string) => simulated === undefined || site.notify?.[name]?.kind !== 'pagerduty';
   const notifiers = notify ?? Object.keys(site.notify ?? {}).filter(isDefault);
   return {

@@ -36,15 +36,17 @@ export function toSite(
     ...(notify && { notify: mapValues(notify, (written) => toNotifier(written, at)) }),
     ...(heartbeat !== undefined && { heartbeat: at(heartbeat) }),
     ...(triggers && { triggers: toTriggers(triggers, at) }),
-    ...(approvalPage && {
-      approvalPage: {
-        ...approvalPage,
-        ...(approvalPage.users && { users: toApprovers(approvalPage.users, baseDir) }),
-      },
-    }),
+    ...(approvalPage && { approvalPage: toApprovalPage(approvalPage, baseDir) }),
     ...(reports && { reports: { ...reports, directory: at(reports.directory) } }),
     ...(runbooks && { runbooks: runbooks.map(at) }),
   };
+}
+
+function toApprovalPage(
+  written: NonNullable<WrittenSite['approvalPage']>,
+  baseDir: string,
+): NonNullable<Site['approvalPage']> {
+  return { ...written, ...(written.users && { users: toApprovers(written.users, baseDir) }) };
 }
 
 export function toApprovers({ allowedSigners, revoked }: Approvers, baseDir: string): Approvers {

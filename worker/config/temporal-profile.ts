@@ -52,11 +52,10 @@ function sourceOf(name: string, written: WrittenProfile | undefined) {
 /** The `temporal` CLI reads the same file and environment variables. */
 function cliFor({ profile, inventoryProfile, address, env }: ProfileSearch): string {
   const chosen = profile || (env['TEMPORAL_PROFILE'] ? undefined : inventoryProfile);
-  return [
-    'temporal',
-    ...(chosen ? [`--profile ${chosen}`] : []),
-    ...(address ? [`--address ${address}`] : []),
-  ].join(' ');
+  const words = ['temporal'];
+  if (chosen) words.push(`--profile ${chosen}`);
+  if (address) words.push(`--address ${address}`);
+  return words.join(' ');
 }
 
 function addressIn(

@@ -47,7 +47,7 @@ export function limitChecks(limit = processLimit): ActivityInterceptorsFactory {
   });
 }
 
-/** Only a check that a person is waiting for has `withinMs`. */
+/** Whether this activity starts a health check that no person is waiting for. Such a check has no `withinMs`. */
 function beginsUnattendedCheck(args: readonly unknown[]): boolean {
   const { workflowType, activityType } = Context.current().info;
   const [request] = args as [{ withinMs?: number } | undefined];

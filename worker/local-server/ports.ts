@@ -14,8 +14,9 @@ export interface RequestedPorts {
 }
 
 /**
- * A requested port is used even if it is taken, so that the server reports the conflict. The others are Temporal's
- * defaults if those are free. Undefined leaves both to the server, which retries if it loses a free port.
+ * A requested port is used even if it is taken, so that the server reports the conflict. Other ports are Temporal's
+ * defaults if those are free. If this returns undefined, both ports are chosen when the server starts, which is retried
+ * if another process takes one first.
  */
 export async function choosePorts({ grpc, ui }: RequestedPorts = {}): Promise<
   typeof defaultPorts | undefined

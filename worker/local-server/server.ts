@@ -67,7 +67,10 @@ export async function startTemporalServer(options: TemporalServerOptions): Promi
   }
 }
 
-/** The server of a killed process uses the database for up to five more seconds. After that, its PID was reused. */
+/**
+ * Waits for the server of a killed process, which uses the database for up to five more seconds. If the PID is still
+ * alive after that, another process has reused it.
+ */
 async function waitForPreviousServer({ dbFile, signal }: TemporalServerOptions): Promise<void> {
   const pid = Number(await readFile(`${dbFile}.pid`, 'utf8').catch(() => ''));
   if (pid > 0) await poll(() => !isAlive(pid), { everyMs: 100, timeoutMs: 7000, signal });

@@ -80,8 +80,9 @@ function untrustedServerFault(
       reason: `the server's certificate is not valid before ${dayOf(server.validFromDate)}`,
       next: 'Compare the clocks of this host and the server.',
     };
+  const problem = own?.serverRootCACertificate ? 'is not the CA in the profile' : 'this host does not trust';
   return {
-    reason: `the server's certificate is signed by ${oneLine(server.issuer)}, which ${own?.serverRootCACertificate ? 'is not the CA in the profile' : 'this host does not trust'}`,
+    reason: `the server's certificate is signed by ${oneLine(server.issuer)}, which ${problem}`,
     next: 'Set `server_ca_cert_path` under `tls` in the profile to the CA that signed the server certificate.',
   };
 }

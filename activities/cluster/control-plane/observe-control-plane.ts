@@ -57,7 +57,10 @@ interface ObservationContext {
   withFunctions: boolean;
 }
 
-/** A cluster that was powered off for weeks has thousands, and the entire observation is stored. */
+/**
+ * Limits the pending CSRs in an observation, which is stored in full. A cluster that was powered off for weeks has
+ * thousands.
+ */
 const MAX_PENDING = 200;
 
 export interface ObserveOptions {
@@ -206,7 +209,10 @@ async function observe(context: ObservationContext): Promise<Observation> {
   };
 }
 
-/** Only if the etcd operator or a member is unhealthy. The operator is checked first, in case a master hangs. */
+/**
+ * Reads the addresses that the etcd operator cannot reach, but only if the operator or a member is unhealthy. The
+ * operator is checked first, because the observation of a master may hang.
+ */
 async function readUnreachedIfUnhealthy(
   session: ApiSession,
   platform: Promise<PlatformView>,
@@ -243,7 +249,7 @@ async function readSecret(api: Kubernetes) {
 function isHealthy(observation: Observation): boolean {
   if (observation.cost.cutShort !== undefined) return false;
   const containers = observation.masters.flatMap(({ programs }) => valueOf(programs)?.containers ?? []);
-  // Only the events show whether the kubelet keeps stopping a container.
+  // Only a full observation reads the events, which show whether the kubelet keeps stopping a container.
   if (containers.some(hasRestartedAgain)) return false;
   const nothingOpen = known({ runs: [], leaseWatched: false }, 'not checked');
   return diagnose(observation, nothingOpen).every(

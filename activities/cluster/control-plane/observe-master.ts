@@ -96,7 +96,10 @@ export async function observeMaster(
   };
 }
 
-/** Where the masters run etcd, one that appears to use external etcd has lost its member. */
+/**
+ * For a cluster whose masters run etcd. A master that appears to use external etcd has lost its etcd manifest, so its
+ * member is reported as unhealthy.
+ */
 export function withOwnMember(master: MasterObservation): MasterObservation {
   if (!valueOf(master.etcd)?.isExternal) return master;
   return {

@@ -61,5 +61,8 @@ export function readPodLogAccess(
   );
 }
 
-/** The API server's own errors, and the kubelet's rejections that it passes on. A rejection of cpr itself is neither. */
+/**
+ * Matches the errors of a log request that come from the API server itself, or from a kubelet that rejected the API
+ * server. It does not match if the API server rejected cpr.
+ */
 const proxyError = /\/log: (?:500|401(?! Unauthorized$)|403(?= Forbidden \(user=)) (.*)/;

@@ -23,8 +23,9 @@ export interface RoutineCheck {
 }
 
 /**
- * Lets an observation return its diagnosis instead, which keeps the observation out of the history. It is an option
- * rather than another activity, so that a cluster's worker from an earlier release can still serve the check.
+ * Wraps an observation activity so that, for a healthy cluster, it can return the diagnosis instead of the observation.
+ * This keeps the observation out of the workflow history. It is an option rather than a separate activity, so that a
+ * cluster's worker from an earlier release can still serve the check.
  */
 export function withRoutineChecks<Input>(observe: (input: Input) => Promise<Observation>) {
   return async (input: Input & RoutineRequest): Promise<Observation | RoutineCheck> => {
@@ -38,13 +39,15 @@ export function withRoutineChecks<Input>(observe: (input: Input) => Promise<Obse
   };
 }
 
-/** Even a warning keeps its observation, which `cpr gather --check` reads. */
+/**
+ * Returns undefined if there is even a warning. The observation is then stored, because `cpr gather --check` reads it.
+ */
 async function resultIfHealthy(observation: Observation): Promise<DiagnosisResult | undefined> {
   if (hasMemberProblem(observation)) return undefined;
   const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
   const result = resultOf(observation, findings);
   if (!result.healthy || chooseRunbook(findings)) return undefined;
-  // Open work can only explain findings, so without any it need not be read.
+  // Open runs and overrides only affect how findings are explained, so they are not read if there are no findings.
   return findings.length === 0 || (await isIdle(observation.cluster)) ? result : undefined;
 }
 

@@ -50,7 +50,8 @@ export async function joinMember(access: NodeAccess, join: Join): Promise<Activi
   const finished = await onNode('finish');
   const changed = [added, started, promoted, finished].some((values) => values['changed'] === 'yes');
   const id = memberId(promoted['id'] ?? '', 'decimal') ?? '';
-  return { changed, sentence: `member ${id} on ${node} ${changed ? 'joined and is' : 'is already'} a voter` };
+  const outcome = changed ? 'joined and is a voter' : 'is already a voter';
+  return { changed, sentence: `member ${id} on ${node} ${outcome}` };
 }
 
 function refusalIn({ refusal = '' }: Readonly<Record<string, string>>): string {

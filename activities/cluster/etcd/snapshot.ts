@@ -51,7 +51,8 @@ export async function takeSnapshot(
     throw failure('SnapshotNotVerified', `snapshot verification failed on ${node}: ${because}`);
   }
   const changed = values['changed'] === 'yes';
-  const sentence = `${changed ? 'a verified snapshot' : "this run's verified snapshot"} at revision ${revision} is in ${path} on ${node} (${bytes} bytes, SHA-256 ${sha256})`;
+  const subject = changed ? 'a verified snapshot' : "this run's verified snapshot";
+  const sentence = `${subject} at revision ${revision} is in ${path} on ${node} (${bytes} bytes, SHA-256 ${sha256})`;
   return { changed, sentence, path, sha256, bytes, revision };
 }
 

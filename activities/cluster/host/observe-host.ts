@@ -1,5 +1,6 @@
 import { controlPlanePorts, type FileSystem, type HostState } from '../../../domain/cluster/host/host.ts';
 import type { Programs } from '../../../domain/cluster/host/programs.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { sizeOf } from '../../../domain/text.ts';
 import { redact } from '../../common/redact.ts';
 import {
@@ -68,8 +69,7 @@ function parseHost(values: Values, call: { sentMs: number; receivedMs: number })
     ...parseAccess(values),
     ...parseProbes(values),
     ...(values['peerUrls'] && { peerUrls: redact(values['peerUrls']).split(',') }),
-    ...(configuration && { configuration }),
-    ...(serviceAccountKeys && { serviceAccountKeys }),
+    ...ifDefined({ configuration, serviceAccountKeys }),
     ...(values['recordError'] && { recordError: redact(values['recordError']) }),
     certificates: parseCertificateFiles(values['certificates'] ?? ''),
   };
@@ -126,10 +126,10 @@ function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' 
       [pattern.exec(line)?.slice(1)].filter((one) => one !== undefined),
     );
   const largest = [
-    ...fieldsOf('files', /^(\d+) (\d+) (.*)/).map(
-      ([bytes, count, path = '']) =>
-        `${redact(path, 120)} (${sizeOf(Number(bytes))}${count === '1' ? '' : ` in ${count} files`})`,
-    ),
+    ...fieldsOf('files', /^(\d+) (\d+) (.*)/).map(([bytes, count, path = '']) => {
+      const inFiles = count === '1' ? '' : ` in ${count} files`;
+      return `${redact(path, 120)} (${sizeOf(Number(bytes))}${inFiles})`;
+    }),
     ...fieldsOf('fullest', /^(\d+) (.*)/).map(
       ([count, path = '']) => `${redact(path, 120)} (${count} files)`,
     ),

@@ -121,13 +121,16 @@ function parseKubelet(values: Values): HostConfiguration['kubelet'] {
     ...(file && { configFile: redact(file) }),
     ...(cgroupDriver && { cgroupDriver: redact(cgroupDriver) }),
     ...(staticPodPath && { staticPodPath: posix.resolve('/', staticPodPath) }),
-    ...(flags !== undefined && {
-      flags: [...flags.matchAll(/^(--[\w-]+) (.+)/gm)].map(([, flag = '', path = '']) => ({
-        flag,
-        file: redact(path),
-      })),
-    }),
+    ...(flags !== undefined && { flags: parseKubeletFlags(flags) }),
   };
+}
+
+/** Each line has a flag and the file that sets it. */
+function parseKubeletFlags(text: string): { flag: string; file: string }[] {
+  return [...text.matchAll(/^(--[\w-]+) (.+)/gm)].map(([, flag = '', path = '']) => ({
+    flag,
+    file: redact(path),
+  }));
 }
 
 function parseContainerd(settings: string | undefined): HostConfiguration['runtime'] {

@@ -10,7 +10,7 @@ interface Packet {
 }
 
 /** The rule that drops the packet, or what else happens to it. */
-type Fate = { rule: string } | 'may pass' | 'returns';
+type Verdict = { rule: string } | 'may pass' | 'returns';
 
 /** iptables refuses loops, but its output is not trusted. */
 const MAX_DEPTH = 20;
@@ -21,23 +21,23 @@ export function parseBlockedPorts(listing: string, ports: number[]): BlockedPort
     lines.filter((line) => line.startsWith('-A ')),
     (line) => line.split(' ')[1],
   );
-  const follow = (chain: string, packet: Packet, depth: number): Fate => {
+  const follow = (chain: string, packet: Packet, depth: number): Verdict => {
     if (depth > MAX_DEPTH) return 'may pass';
     for (const rule of chains.get(chain) ?? []) {
       const { conditions, target } = partsOf(rule);
       const matches = conditions.map((condition) => isMet(condition, packet));
       if (matches.includes(false)) continue;
       const isCertain = !matches.includes(undefined);
-      const fate = chains.has(target) ? follow(target, packet, depth + 1) : fateOf(target, rule);
+      const verdict = chains.has(target) ? follow(target, packet, depth + 1) : verdictOf(target, rule);
       if (target === 'RETURN') return isCertain ? 'returns' : 'may pass';
-      if (fate === 'may pass' || (fate !== 'returns' && isCertain)) return fate;
+      if (verdict === 'may pass' || (verdict !== 'returns' && isCertain)) return verdict;
     }
     return 'returns';
   };
   const ruleAgainst = (packet: Packet) => {
-    const fate = follow('INPUT', packet, 0);
-    if (fate === 'returns') return lines.find((line) => line === '-P INPUT DROP');
-    return fate === 'may pass' ? undefined : fate.rule;
+    const verdict = follow('INPUT', packet, 0);
+    if (verdict === 'returns') return lines.find((line) => line === '-P INPUT DROP');
+    return verdict === 'may pass' ? undefined : verdict.rule;
   };
   return ports.flatMap((port) => {
     const [local, remote] = [true, false].map((isLocal) => ruleAgainst({ port, isLocal }));
@@ -57,13 +57,13 @@ function partsOf(rule: string): { conditions: string[]; target: string } {
   return { conditions, target: jump === 'g' ? 'ACCEPT' : target };
 }
 
-function fateOf(target: string, rule: string): Fate {
+function verdictOf(target: string, rule: string): Verdict {
   if (target === 'DROP' || target === 'REJECT') return { rule };
   // Other targets only log or mark, or are chains without rules.
   return /^(ACCEPT|(NF)?QUEUE)$/.test(target) ? 'may pass' : 'returns';
 }
 
-/** Undefined if it depends on the client. */
+/** Whether the packet meets a rule's condition. Undefined if that depends on the client. */
 function isMet(condition: string, packet: Packet): boolean | undefined {
   const [option = '', value = ''] = condition.replace('! ', '').split(' ');
   const result = tests[option]?.(value, packet);

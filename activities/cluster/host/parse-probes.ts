@@ -67,7 +67,10 @@ function healthOf({ status, exit, body }: ProbeResponse): Health {
   };
 }
 
-/** A timeout can be a busy master, and a missing Node is still a valid response. */
+/**
+ * Judges a read of the master's Node from its own API server. No response is inconclusive, because the master may only
+ * be busy. A 404 counts as healthy, because the server did answer.
+ */
 function localReadOf({ status, body }: ProbeResponse): Pick<Probes, 'localRead'> {
   if (status === 0) return {};
   if (status === 200 || status === 404) return { localRead: { healthy: true, detail: 'ok' } };

@@ -17,7 +17,10 @@ interface ObserveOptions {
   signal?: AbortSignal;
   runId?: string;
   timeoutMs?: number;
-  /** Only together with the host's observation, which reports the other name. */
+  /**
+   * Accept a machine whose node name has changed. Use this only together with the host observation, which reports the
+   * new name.
+   */
   acceptsRenamed?: boolean;
 }
 

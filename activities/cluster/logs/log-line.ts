@@ -67,8 +67,10 @@ function zapLine(text: string): LogLine | undefined {
   if (!fields) return undefined;
   const field = (name: string) => (typeof fields[name] === 'string' ? fields[name] : '');
   const details = zapDetails.flatMap((name) => (field(name) === '' ? [] : `${name} ${field(name)}`));
-  const suffix = `${details.length === 0 ? '' : ` (${details.join(', ')})`}${field('error') && `: ${field('error')}`}`;
-  return { level: levelOf(field('level')), statement: field('msg'), message: field('msg') + suffix };
+  let message = field('msg');
+  if (details.length > 0) message += ` (${details.join(', ')})`;
+  if (field('error') !== '') message += `: ${field('error')}`;
+  return { level: levelOf(field('level')), statement: field('msg'), message };
 }
 
 function jsonFieldsOf(text: string): Record<string, unknown> | undefined {

@@ -27,7 +27,7 @@ export function accessTo(
 ): ClusterAccess {
   const { masters, ssh, session } = access.cluster;
   const { address, hostKey, sshHost = name } = entry;
-  // A rescue parses its own destinations.
+  // A rescue validates its SSH destinations when it parses them, so only the name is checked here.
   const names = session ? [name] : [name, address, sshHost];
   if (!names.every(isHostName) || (hostKey !== undefined && !hostKeyPattern.test(hostKey)))
     throw failure('PreconditionFailed', `the name, address or host key of ${name} is not valid`);

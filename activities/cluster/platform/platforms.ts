@@ -58,7 +58,7 @@ const openshift: PlatformAccess = {
   readRelease,
   readEtcdObjects,
   memberObjectsReader,
-  // Every manifest lists every master.
+  // No matching is needed, because every etcd manifest on OpenShift lists all masters.
   matchPeers: (masters) => masters,
   // Operators report upgrades, and always run etcd on the masters.
   isInstallationKnown: (results) => results.some((result) => result.known),

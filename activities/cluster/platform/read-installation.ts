@@ -62,7 +62,7 @@ export async function readDetection(api: Kubernetes): Promise<Detection | undefi
   return detectFencing(infrastructure?.status?.controlPlaneTopology, 'GET infrastructures/cluster') ?? found;
 }
 
-/** Asks the API only if the masters cannot tell, so a usual installation costs no request. */
+/** Queries the API only if the masters' results are inconclusive, so a typical installation needs no request. */
 export async function readInstallation(
   { cluster }: Pick<ClusterAccess, 'cluster'>,
   masters: InspectedMaster[],

@@ -144,7 +144,7 @@ function flagsOf(component: string, container: Container): Map<string, string> {
   const flags = new Map(component === 'etcd' ? flagsInEnvironment(container) : []);
   for (const [name, value] of flagsIn(words.map((word) => expand(word, container)))) flags.set(name, value);
   for (const [name, value] of flags)
-    // An unknown address only makes a probe fail.
+    // An unresolved variable is tolerated in an address, because there it only makes a probe fail.
     if (value.includes('$(') && !name.endsWith('address'))
       throw new Error(`sets --${name} from a variable whose value is unknown`);
   return flags;

@@ -14,7 +14,10 @@ import type { NodeTransport } from './transport.ts';
 export interface MasterAddresses {
   /** The last known address, or else the inventory's. Throws `UnknownNode`. */
   first(node: string): string;
-  /** All addresses except `tried`, most likely first. Without the API's, if it does not respond in time. */
+  /**
+   * Yields all addresses except `tried`, most likely first. Addresses from the API are omitted if it does not respond
+   * in time.
+   */
   others(
     node: string,
     tried: string,
@@ -95,7 +98,7 @@ export async function sendToMaster(
     const other = await attempt(address);
     if (other.isThere) return other.end;
     errors.push(`at ${address}: ${describeFailure(other.end)}`);
-    // The master is silent only if all of its addresses are.
+    // The reason remains `NoResponse` only if none of the master's addresses responded.
     if (reason === 'NoResponse') reason = other.end.reason ?? 'ConnectionFailed';
   }
   return { ...end, ...(reason && { reason }), stderr: errors.filter((error) => error !== '').join('; ') };

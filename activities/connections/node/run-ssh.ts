@@ -28,7 +28,7 @@ export async function runSsh(
 export const silentConnect =
   /: (?:(?:Connection|Operation) timed out|No route to host|(?:Network|Host) is unreachable|Host is down)\r?$/m;
 
-/** The first match counts, so any sign of a response comes before `NoResponse`. */
+/** The first matching pattern is used, so errors that prove a response are listed before `NoResponse`. */
 const sshErrors: [SshFailure, RegExp][] = [
   ['HostKeyChanged', /IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/],
   ['HostKeyUnknown', /host key is known|Host key verification failed/],
@@ -57,7 +57,8 @@ const connectionStages =
 
 /**
  * Behind a jump host, ssh prints the same error for a machine that is off and for one whose sshd hangs or refuses the
- * connection. The debug output of a separate connection shows the difference, unless a ProxyCommand makes it.
+ * connection. The debug output of a separate connection shows the difference, unless the connection uses a
+ * ProxyCommand.
  */
 async function traceConnection(
   argv: readonly string[],

@@ -28,7 +28,10 @@ const quickScripts = new Set<NodeScriptCall['script']>([
 ]);
 /** Once to fetch the manifests, once more if they change while the script waits for the lock, and once to run. */
 const MAX_SENDS = 3;
-/** By machine. Only saves a round trip: scripts check each file's hash. */
+/**
+ * The most recently parsed manifests, by machine. This cache only saves a round trip. A stale entry is harmless,
+ * because scripts check each file's hash.
+ */
 const lastManifests = new Map<string, ParsedManifests>();
 
 /**
@@ -73,7 +76,7 @@ export function createScriptTransport(
       signal: call.signal,
     }).catch((error: Error) => {
       call.signal?.throwIfAborted();
-      // With a stream or an upload, this is the caller's own error.
+      // With a stream or an upload, the error comes from the caller's own callback, so it is passed on unchanged.
       if (output.take || call.upload || failureTypeOf(error) !== undefined) throw error;
       throw classify(
         failure('NodeUnreachable', `${call.node}: ${error.message}`),
@@ -182,7 +185,7 @@ function refusal(
   const { error = 'no reason given', unbegun } = values;
   const classification = classifyScriptError(values);
   const isDiskFull = classification.reason === 'CommandFailed' && error.includes('No space left on device');
-  // Otherwise the cause would come last, after the shell's line number and command.
+  // State the cause first. In the script's error, it comes after the shell's line number and command.
   const cause = isDiskFull ? 'a disk is full (see `df -h /var/lib /etc`): ' : '';
   const details = unbegun === 'yes' ? { unbegun: true } : undefined;
   return classify(failure(errorTypes[verdict], where + cause + error, details), classification);

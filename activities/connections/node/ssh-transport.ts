@@ -82,15 +82,18 @@ export function sshArguments(
     ControlMaster: 'command' in what ? 'auto' : 'no',
     ControlPath: controlPath,
   };
+  const configFlags = cluster.ssh.config === undefined ? [] : ['-F', cluster.ssh.config];
+  const forwardFlags = 'port' in what ? ['-W', `127.0.0.1:${what.port}`] : [];
+  const remoteCommand = 'command' in what ? [what.command] : [];
   return [
-    ...(cluster.ssh.config === undefined ? [] : ['-F', cluster.ssh.config]),
+    ...configFlags,
     ...sshOptions(options),
-    ...('port' in what ? ['-W', `127.0.0.1:${what.port}`] : []),
+    ...forwardFlags,
     '-l',
     cluster.ssh.user,
     '--',
     cluster.ssh.settingsOf ?? sshHost,
-    ...('command' in what ? [what.command] : []),
+    ...remoteCommand,
   ];
 }
 

@@ -49,7 +49,8 @@ export async function* eachCopy(
   const sizes = new Map(listings.flatMap((listing) => Array.from(listing)));
   const keys = keysIn(sizes).toSorted((a, b) => b.time.localeCompare(a.time));
   for (let batch = 1; keys.length > 0; batch = Math.min(2 * batch, MAX_BATCH)) {
-    // Only their records can order the copies of one second, so those are read together.
+    // File names are precise only to the second. Copies from the same second are read together, and ordered by their
+    // records.
     const { time } = keys[Math.min(batch, keys.length) - 1]!;
     const count = keys.findLastIndex((key) => key.time === time) + 1;
     const reads = keys.splice(0, count).map((key) => readCopy(store, key, sizes));
@@ -78,7 +79,7 @@ export function newestFirst(a: ListedCopy, b: ListedCopy): number {
   return latestTimeOf(b) - latestTimeOf(a);
 }
 
-/** A name has only the second. */
+/** Without a record, only the second in the file name is known, so the end of that second is used. */
 function latestTimeOf({ key, record }: ListedCopy): number {
   return record ? Date.parse(record.time) : Date.parse(key.time) + 1000;
 }

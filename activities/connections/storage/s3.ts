@@ -35,7 +35,7 @@ export function s3Store(settings: Bucket, signal?: AbortSignal): ObjectStore {
       throw new StorageError(`${pathOf(name)}: cannot ${operation}: ${reason}`, kind);
     };
   const end = () => client.destroy();
-  // Uploads take no signal for their requests.
+  // The requests of an upload do not accept an abort signal, so they are ended by destroying the client.
   signal?.addEventListener('abort', end, { once: true });
 
   async function list(start: string): Promise<Map<string, number>> {

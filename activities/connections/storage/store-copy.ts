@@ -17,7 +17,7 @@ export type CopyContent = (
 
 type Recipients = Pick<CopyRecord, 'recipient' | 'extraRecipients'>;
 
-/** A bucket that forbids deletion has a marker for every backup. */
+/** Limits the cleanup, because in a bucket that forbids deletion, the marker of every backup remains. */
 const MAX_FAILED_REMOVALS = 10;
 /** Longer than any upload is allowed to take. */
 const ABANDONED_MS = 24 * 3600_000;
@@ -104,7 +104,7 @@ async function discardIfAbandoned(store: ObjectStore, marker: string, { run, tim
 /** Removes the marker, and the file too unless it has a record. */
 async function settle(store: ObjectStore, name: string): Promise<void> {
   if (!(await store.list(name)).has(`${name}.json`)) {
-    // These need different permissions.
+    // Attempt both removals even if the first fails, because they need different permissions.
     await store.removeUnfinished(name).finally(() => store.remove(name));
   }
   await store.remove(name + MARKER);

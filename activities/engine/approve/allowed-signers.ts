@@ -83,8 +83,8 @@ export function isReadOnly(line: string): boolean {
 }
 
 /**
- * The line under which a sign-in is verified. Its challenge is made before the user is known, so readers too sign it in
- * the namespace of approvals. The line's other options still apply.
+ * Returns the allowed-signers line against which a sign-in is verified. The challenge is created before the user is
+ * known, so read-only users also sign it in the namespace for approvals. The line's other options still apply.
  */
 export function lineForSignIn(line: string): string {
   return isReadOnly(line) ? line.replace(NAMESPACES, `$1${signatureNamespace}`) : line;

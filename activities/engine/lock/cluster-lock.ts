@@ -13,7 +13,10 @@ export interface ClusterLock {
   check(): Promise<LockReading[]>;
   /** Takes or renews the lock. After a conflict, leaves it as it was and returns the conflict. */
   acquire(how?: 'acquire' | 'take-over'): Promise<LockReading | undefined>;
-  /** Call before a change. Like `acquire`, but contacts no master while a takeover is impossible. */
+  /**
+   * Call before a change. Like `acquire`, but contacts no master if the lock was renewed too recently to have been
+   * taken over.
+   */
   confirm(): Promise<LockReading | undefined>;
   /** Returns the masters that may still have this holder's lock. */
   release(): Promise<string[]>;
@@ -29,7 +32,10 @@ export interface LockHolder {
 
 const states = ['free', 'own', 'held', 'revoked'] as const;
 
-/** What a master had before the call. `revoked`: the caller's lock was taken over, now or earlier. */
+/**
+ * The state of the lock on one master before the call. `revoked` means that the caller's lock was taken over, now or
+ * earlier.
+ */
 export interface LockReading {
   node: string;
   state: (typeof states)[number];
@@ -48,14 +54,14 @@ const SCRIPT_TIMEOUT_MS = 15_000;
 type Access = Pick<ClusterAccess, 'cluster' | 'transport'>;
 
 export function createClusterLock(access: Access, holder: LockHolder): ClusterLock {
-  // A run may replace a master.
+  // The list is read each time, because a run may replace a master.
   const masters = () => Object.keys(access.cluster.masters);
   const locked = new Set<string>();
   let responding: string[] = [];
   let rounds = 0;
   let sentKind = holder.kind;
   let pending: Promise<LockReading | undefined> | undefined;
-  // By the wall clock, because the monotonic clock stops while a laptop sleeps.
+  // This is wall-clock time, because the monotonic clock stops while a laptop sleeps.
   let renewedAt = -Infinity;
 
   async function releaseOn(nodes: string[]): Promise<void> {
@@ -100,7 +106,10 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
   };
 }
 
-/** A master on which no script runs cannot be changed either, but at least one must respond. */
+/**
+ * Runs the lock script on these masters, and throws if none responds. A master that fails is skipped, because a master
+ * that cannot run scripts cannot be changed either.
+ */
 async function send(
   { transport }: Access,
   { kind, id, description }: LockHolder,

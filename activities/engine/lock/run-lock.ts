@@ -39,13 +39,16 @@ export async function lockForRun(access: Access): Promise<void> {
   const run = currentRecovery(access.cluster.name);
   if (!run && workflowType !== 'OldMemberGuard') return;
   const lock = locks.get(run?.id ?? '') ?? lockOfCurrentRun(access);
-  // The guard may run for days, so it respects the lock without holding it.
+  // OldMemberGuard may run for days, so it respects the lock without holding it.
   const conflict = run ? await lock.confirm() : conflictIn(await lock.check());
   if (conflict) throw lockFailure(conflict, attempt === 1);
   if (run) hold(lock, run);
 }
 
-/** Call from any other activity. If a worker was restarted after a run's last change, this one releases the lock. */
+/**
+ * Call from activities that change nothing. If a worker was restarted after a run's last change, the new worker adopts
+ * the run's lock here, so that the lock is released when the run ends.
+ */
 export function adoptRunLock(cluster: ClusterConnection, transportOf: ClusterRegistry['transportOf']): void {
   const run = currentRecovery(cluster.name);
   if (!run || lastSeen.get(cluster.name) === run.id) return;
@@ -54,7 +57,7 @@ export function adoptRunLock(cluster: ClusterConnection, transportOf: ClusterReg
   outsideActivity(async () => {
     const isOlder = (await run.handle.describe()).startTime.getTime() < performance.timeOrigin;
     if (isOlder && (await lock.check()).some(({ state }) => state === 'own')) hold(lock, run);
-    // Otherwise the lock becomes stale.
+    // Errors are ignored, because a lock that is not adopted becomes stale and can then be taken over.
   }).catch(() => {});
 }
 

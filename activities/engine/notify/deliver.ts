@@ -44,7 +44,8 @@ function describeNetworkError(error: unknown, limitMs: number): string {
 }
 
 function refusal({ status, responseBody, retryAfter }: PostResponse, { file }: Notifier): ApplicationFailure {
-  const summary = `the service returned HTTP ${status}${responseBody === '' ? '' : `: ${responseBody}`}`;
+  const detail = responseBody === '' ? '' : `: ${responseBody}`;
+  const summary = `the service returned HTTP ${status}${detail}`;
   if (status >= 500 || status === 408 || status === 429) {
     const nextRetryDelay = delayOf(retryAfter);
     const delay = nextRetryDelay === undefined ? {} : { nextRetryDelay };

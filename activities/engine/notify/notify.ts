@@ -71,7 +71,8 @@ export function createNotifyActivities(options: NotifyOptions) {
           );
         const { kind } = notifier;
         if (!receives(notifier, notice) || (await hasStoppedWaiting(notice))) return { kind, sent: false };
-        // An outage can affect every cluster at once. Runs are fewer, and must not queue behind those findings.
+        // Only findings are rate-limited. An outage can cause findings on every cluster at once, and the less frequent
+        // notifications about runs must not wait behind them.
         const turnInMs = notice.finding && !hasTurn && attempt() === 1 ? reserveTurn(name, kind) : 0;
         if (turnInMs > 0) return { kind, sent: false, turnInMs };
         const send = kind === 'pagerduty' ? sendAlert : sendUnlessCleared;
@@ -94,7 +95,10 @@ async function sendAlert(message: Message, send: Send): Promise<boolean> {
   return !wasResolved;
 }
 
-/** Events other than `alert` have a trigger only if 0.3.0 created them. */
+/**
+ * Whether the alert that this notification triggers is already resolved. Events other than `alert` have a trigger only
+ * if release 0.3.0 created them.
+ */
 async function isResolved({ event, cluster, alerts: { trigger } = {} }: RunNotification): Promise<boolean> {
   if (trigger === undefined) return false;
   const { open, resolved = [] } = (await readIncident(cluster))?.memo ?? {};

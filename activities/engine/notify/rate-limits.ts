@@ -14,7 +14,7 @@ export function createPacer(now = () => performance.now()): (name: string, kind:
   };
 }
 
-/** Together at most 25 cards in five minutes, the limit of a Teams workflow. */
+/** `burst` and `refillMs` together allow at most 25 cards in five minutes, which is the limit of a Teams workflow. */
 const burst = 5;
 const refillMs = 15_000;
 

@@ -6,7 +6,10 @@ import { nodeRunId, recoveryWorkflowId } from '../../../domain/run/run.ts';
 import { readTerminated } from '../../../lib/terminated-run.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
 
-/** A run that no worker can replay has no readable state, and is likely to be terminated for that reason. */
+/**
+ * After this many attempts, a terminated run is reported without its state. The state of a run that no worker can
+ * replay is unreadable, and that is a likely reason for terminating it.
+ */
 const STATE_ATTEMPTS = 3;
 
 /** How a recovery has ended, following resets. For a terminated one, returns its notification. */

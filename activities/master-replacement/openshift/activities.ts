@@ -80,7 +80,8 @@ export async function deleteUnusedSecrets(access: ClusterAccess, node: string): 
   for (const name of certificateSecrets(node))
     await retryOnConflict(access, async (api) => {
       const secret = await readEtcdSecret(api, name);
-      // In this order, a Secret that was issued for a new Node is never deleted.
+      // The Node is looked up after the Secret is read, so that a Secret that was issued for a new Node is never
+      // deleted.
       if (!secret || (await findNode(access, node))) return;
       await deleteSecret(api, name, secret);
       deleted.push(name);

@@ -13,7 +13,7 @@ export interface SimulatedEtcd {
   /** The OpenShift release. */
   version: string;
   clusterId: string;
-  /** When etcd last wrote, if it has lost quorum. It must not move, because a plan's digest covers it. */
+  /** The time of etcd's last write, if it has lost quorum. It must stay constant, because a plan's digest covers it. */
   lastWriteAt?: string;
   members: SimulatedMember[];
   /** In the inventory's order. */

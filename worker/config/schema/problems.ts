@@ -76,9 +76,13 @@ function describeIssue(issue: z.core.$ZodIssue, merged: unknown): Described[] {
   }
   const expected =
     issue.code === 'invalid_type' && issue.message.startsWith('Invalid input')
-      ? `expected ${issue.expected === 'object' || issue.expected === 'record' ? 'a map of keys' : issue.expected}`
+      ? `expected ${describeType(issue.expected)}`
       : issue.message;
   return [{ at, sentence: `${expected}, ${found(valueAt(merged, at))}` }];
+}
+
+function describeType(type: string): string {
+  return type === 'object' || type === 'record' ? 'a map of keys' : type;
 }
 
 function unknownKey(parent: string[], key: string): Described {
@@ -92,7 +96,8 @@ function found(value: unknown): string {
   if (value === undefined) return 'but the key is missing';
   if (value === null) return 'but it is empty';
   if (typeof value === 'object') return 'got a map or a list';
-  return `got '${shorten(typeof value === 'string' ? value : JSON.stringify(value))}'`;
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  return `got '${shorten(text)}'`;
 }
 
 /** Truncates long values, so that a token pasted on the wrong line does not leak into logs. */

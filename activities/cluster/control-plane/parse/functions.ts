@@ -29,8 +29,9 @@ export function parseWarningEvents(events: EventObject[], fromMs: number): Warni
 
 function parseEvent(event: EventObject): WarningEvent {
   const { kind = '', namespace, name = '' } = event.involvedObject ?? {};
+  const qualifiedName = namespace ? `${namespace}/${name}` : name;
   return {
-    object: redact(`${kind} ${namespace ? `${namespace}/` : ''}${name}`, 200),
+    object: redact(`${kind} ${qualifiedName}`, 200),
     reason: redact(event.reason ?? '', 60),
     message: redact(event.message ?? '', 500),
     count: event.series?.count ?? event.count ?? 1,

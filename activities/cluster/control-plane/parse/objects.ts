@@ -148,7 +148,10 @@ export function parseSigner(lease: LeaseObject, nowMs: number): Signer {
   };
 }
 
-/** Matches no approval, because it has alternative names and no common name. */
+/**
+ * Stands in for the subject of a CSR that cannot be parsed. It has alternative names and no common name, so it never
+ * matches an approved plan.
+ */
 const unreadableCsr = { commonName: '', organizations: [], hasSubjectAlternativeNames: true };
 
 export function parseCsr({ metadata = {}, spec = {}, status = {} }: CsrObject): ClientCsr {

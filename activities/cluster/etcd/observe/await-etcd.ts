@@ -210,7 +210,7 @@ function createRecoveryChecker(access: ClusterAccess, params: GoalParameters): C
     const seenAt = Date.now();
     isSettled = unsettled(cluster, observation.operator).length === 0;
     const verification = verifyEtcdRecovered(observation, hashes, expected);
-    // Without hashes, the check that they match always fails.
+    // Until the hashes are read, the check that compares them always fails, so that accounts for one unmet condition.
     if (hashes.length > 0 || verification.missing.length > 1) {
       if (verification.missing.length > 0) hashes = [];
       const isVoter = missingForVoter(observation.masters, params).length === 0;

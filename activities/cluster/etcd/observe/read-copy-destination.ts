@@ -9,7 +9,7 @@ import type { ClusterConnection } from '../../../connections/cluster.ts';
 export async function readCopyDestination({
   snapshots,
 }: ClusterConnection): Promise<Reading<CopyDestination>> {
-  // In this case there is no encryption key either, so the decision refuses the run.
+  // Without `snapshots` there is no encryption key either, so the runbook refuses to start.
   if (!snapshots) return known({ recipient: '', freeBytes: 0 }, 'the inventory');
   const source = `the worker's ${snapshots.directory}`;
   try {

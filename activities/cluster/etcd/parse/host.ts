@@ -42,10 +42,11 @@ export function parseImage({ image, programs }: Values): Pick<EtcdHost, 'image'>
 
 function parseWithoutOperator({ kubelet, apiServer, peerUrl, missingAddress }: Values): Partial<EtcdHost> {
   if (kubelet === undefined) return {};
+  const hasValidPeerUrl = peerUrl !== undefined && /^https?:\/\/[\][A-Za-z\d.:-]+$/.test(peerUrl);
   return {
     kubeletResponds: kubelet === 'responds',
     apiServerReady: apiServer === 'ready',
-    ...(peerUrl && /^https?:\/\/[\][A-Za-z\d.:-]+$/.test(peerUrl) && { peerUrl: verbatim(peerUrl, 300) }),
+    ...(hasValidPeerUrl && { peerUrl: verbatim(peerUrl, 300) }),
     ...(missingAddress && { missingAddress: verbatim(missingAddress, 60) }),
   };
 }

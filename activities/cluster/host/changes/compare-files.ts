@@ -13,7 +13,7 @@ interface Comparison {
   backups: Map<string, string>;
   /** A file that is not in the record counts as changed if it was written after this. */
   sinceMs: number;
-  /** Operators own the files. */
+  /** Whether operators generate the files, in which case cpr must not roll them back. */
   isGenerated: boolean;
   node: NodeState;
 }
@@ -44,7 +44,8 @@ export function compareFiles(comparison: Comparison): FileChange[] {
     .filter(({ diff }) => diff)
     .toSorted((one, other) => (other.at ?? '').localeCompare(one.at ?? ''));
   for (const change of latestFirst.slice(MAX_DIFFS)) delete change.diff;
-  // A certificate without its key, or from a replaced CA, would not work.
+  // Credentials depend on each other: a certificate does not work without its key, or after its CA was replaced. If one
+  // of them cannot be restored, none is.
   const credentials = changes.filter(
     ({ role, baseline }) => baseline && (role === 'credential' || role === 'kubeconfig'),
   );
@@ -55,7 +56,7 @@ export function compareFiles(comparison: Comparison): FileChange[] {
   return changes;
 }
 
-/** `entries`: those of one path. */
+/** Returns how one file has changed, if it has. All `entries` have the same path. */
 function changeOf(entries: Entry[], comparison: Comparison): FileChange | undefined {
   const { path, role } = entries.find((entry) => secretRoles.has(entry.role)) ?? entries[0]!;
   const current = comparison.node.files.get(path);
@@ -95,7 +96,10 @@ function fromRecord(subject: Subject, comparison: Comparison): Earlier | undefin
   return restored && { origin: 'record', restored, before: recorded.facts, predatesUpgrade };
 }
 
-/** A file that a changed flag names may always have existed. Only one that is read because of its directory is new. */
+/**
+ * Whether a file that is not in the record was added since. This is known only for a file that a program reads because
+ * it is in a certain directory. A file that a changed flag names may always have existed.
+ */
 function isAdded({ role, readBy: [program], current }: Subject, { startedMs }: Listing): boolean {
   const readMs = startedMs.get(program);
   if (readMs === undefined) return false;
@@ -124,7 +128,7 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
     before,
     readBy: [program],
   } = rollback;
-  // Removing a second manifest leaves the component with its first, so that is what it is compared with.
+  // If the rollback removes a component's second manifest, the original manifest applies again, so compare with that.
   const effective =
     (role === 'manifest' && restored === noFile && recordedManifest(program, comparison)) || restored;
   const blocker = blockerOf({ ...rollback, restored: effective }, comparison);
@@ -142,7 +146,9 @@ function withBaseline(rollback: Subject & Earlier, comparison: Comparison): Part
   };
 }
 
-/** Of a secret file, only a kubeconfig's changed server is shown. */
+/**
+ * Returns the redacted diff of a file. Secret files have none, except that a change of a kubeconfig's server is shown.
+ */
 function diffOf(role: FileRole, before: NodeFile, after: NodeFile): string[] | undefined {
   const isKubeconfig = role === 'kubeconfig';
   const [old, current] = [before, after].map(({ text, publicParts }) =>

@@ -2,9 +2,9 @@ import { diffArrays } from 'diff';
 import { stringify } from 'yaml';
 import { redactSetting } from './redact-setting.ts';
 
-/** An observation is stored in Temporal. */
+/** Limits the length of a diff, because the observation is stored in Temporal. */
 const MAX_LINES = 40;
-/** The comparison takes quadratic time. */
+/** Limits the comparison, which takes quadratic time. */
 const MAX_CHANGED_LINES = 2000;
 
 /** The removed and added lines, redacted. Undefined if the files differ too much. */
@@ -14,7 +14,7 @@ export function redactedDiff(before: string, after: string): string[] | undefine
   const lines = parts
     .filter(({ added, removed }) => added || removed)
     .flatMap(({ added, value }) => value.map((line) => [added ? '+' : '-', line] as const));
-  // A replaced file must not fill the diff with removals.
+  // Removed and added lines are limited separately, so that the diff of a replaced file does not show only removals.
   const counts = { '-': 0, '+': 0 };
   const shown = lines.filter(([sign]) => ++counts[sign] <= MAX_LINES / 2);
   const omitted = Object.entries(counts).filter(([, count]) => count > MAX_LINES / 2);

@@ -44,7 +44,7 @@ export function withOtherMaster(
 function isHealthy(reading: Reading<HostObservation>): boolean {
   if (!reading.known) return false;
   const { changes, units, health, localRead, failingReadyChecks } = reading.value.host;
-  // Changes are also read for a while after a restart.
+  // The script also reports changes for a while after a restart, so their presence alone does not indicate a fault.
   return (
     !changes ||
     (Object.values(units).every(({ subState }) => subState === 'running') &&
@@ -101,7 +101,9 @@ function compare(path: string, text: string, master: Master, other: Reference): 
   };
 }
 
-/** These depend on the order in which the masters joined. */
+/**
+ * Removes etcd's `--initial-cluster` flags, which differ between masters depending on the order in which they joined.
+ */
 function withoutJoinFlags(manifest: string): string {
   return manifest.replaceAll(/^ *- --initial-cluster(-state)?=.*/gm, '');
 }

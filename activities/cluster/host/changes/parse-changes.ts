@@ -15,7 +15,7 @@ import { parsePackages } from './packages.ts';
 import { type Entry, type Listing, type NodeFile, parseBackups, parseFiles, parseListing } from './report.ts';
 import { signingFlag } from './rollback-blocker.ts';
 
-/** An edit often waits weeks for a restart. */
+/** How far back to look for edited files. An edit often takes effect only at a restart, which may be weeks later. */
 const RECENT_MS = 60 * 86_400_000;
 /** kubeadm still writes files for this long after the kubelet's first start. */
 const INSTALLATION_MS = 30_000;
@@ -92,7 +92,9 @@ function recordOf(name: string, damage: string, facts: MachineFacts): Configurat
   return { state: 'present', generation: String(number), at: new Date(seconds * 1000).toISOString(), facts };
 }
 
-/** Of several manifests for a component, the one with the usual name counts. */
+/**
+ * Returns the settings of each component. If a component has several manifests, the one with the usual name is used.
+ */
 function podsIn({ entries }: Listing, fileOf: (entry: Entry) => NodeFile | undefined) {
   return components.flatMap((component) => {
     const manifests = entries.filter(({ program, role }) => program === component && role === 'manifest');

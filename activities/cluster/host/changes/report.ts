@@ -8,15 +8,15 @@ import { linesOf, numbered, requireValue, type Values } from '../../../connectio
 /** A file or a copy on the node. Its content is not redacted, and must not leave the activity. */
 export interface NodeFile {
   path: string;
-  /** Or `missing`, or `unknown`. */
+  /** The hash of the content, or `missing`, or `unknown`. */
   sha256: string;
   changedMs: number;
   isSymbolicLink: boolean;
-  /** Absent if the file is secret. Empty if it is missing, like the next two. */
+  /** Absent if the file is secret. If the file is missing, this field, `publicParts` and `masked` are empty. */
   text?: string | undefined;
-  /** Of a secret file that changed: its certificates, its servers, and the line `valid key` if it is one. */
+  /** For a secret file that changed: its certificates, its servers, and the line `valid key` if it is a valid key. */
   publicParts?: string | undefined;
-  /** Of an encryption configuration: its text, with `key1` or `word1` in place of each value. */
+  /** For an encryption configuration: its text, with a placeholder such as `key1` or `word1` in place of each value. */
   masked?: string | undefined;
 }
 
@@ -30,7 +30,10 @@ export interface Entry {
   state: string;
 }
 
-/** A generation of the record, or the present in the same format. See `lib/changes/record-store.sh`. */
+/**
+ * The files and programs of a master, either as recorded in the last known good configuration or as they are now. See
+ * `lib/changes/record-store.sh`.
+ */
 export interface Listing {
   entries: Entry[];
   /** When each recorded program started. */

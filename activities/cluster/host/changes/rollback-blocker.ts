@@ -15,7 +15,7 @@ export interface Rollback {
   readBy: Program[];
   current: NodeFile;
   restored: NodeFile;
-  /** The machine when it ran with `restored`. */
+  /** The state of the machine when `restored` was in use. */
   before: MachineFacts;
   /** kubeadm began an upgrade after `restored` was in use. */
   predatesUpgrade: boolean;
@@ -27,7 +27,7 @@ export interface NodeState {
   files: ReadonlyMap<string, NodeFile>;
   /** The tags and digests of the images on the node. Undefined if the runtime did not list them. */
   images: string[] | undefined;
-  /** Of the directories that any version of a manifest names, those with etcd's data. */
+  /** The directories that contain etcd's data, among those that any version of a manifest names. */
   etcdData: string[];
   /** A recovery removed etcd's manifest. */
   isEtcdStopped: boolean;
@@ -116,10 +116,8 @@ function addressBlocker({ current, restored, before }: Rollback, { facts }: Node
   const ownFlags = contentOf(restored).match(/--(node-ip|[\w-]*(advertise|listen|bind)[\w-]*)[= ]\S+/g) ?? [];
   const own = addressesIn(ownFlags.join(' ')).union(new Set(before.addresses ?? returning));
   const lost = [...returning.intersection(own)].find((address) => !facts.addresses?.includes(address));
-  return (
-    lost &&
-    `it would restore the address ${lost}, which ${facts.addresses ? 'the machine does not have' : 'could not be checked'}`
-  );
+  const problem = facts.addresses ? 'the machine does not have' : 'could not be checked';
+  return lost && `it would restore the address ${lost}, which ${problem}`;
 }
 
 function contentOf(file: NodeFile): string {

@@ -48,7 +48,7 @@ export function parsePolicy(
   if (error) return { line: error.linePos?.[0].line ?? 1 };
   const result = schemas[mode].safeParse(document.toJS());
   if (result.success) return { policy: result.data };
-  // A missing key is often an effect of a mistake further inside.
+  // Report the most deeply nested error, because a missing key is often the result of a mistake further inside.
   const [path = []] = result.error.issues
     .map((issue) => issue.path)
     .toSorted((one, other) => other.length - one.length);

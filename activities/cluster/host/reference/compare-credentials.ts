@@ -87,7 +87,10 @@ function pairOf(name: string, { all, config }: Context): (Credential | undefined
   return ['crt', 'key'].map((extension) => all.get(`${config.pki}/${name}.${extension}`));
 }
 
-/** These may also be another CA's files of the same name, so a copy is recognized by its content. */
+/**
+ * Finds possible copies of a file by name. Another CA's files can have the same name, so callers must check the
+ * content.
+ */
 function copiesOf({ path }: Credential, all: Map<string, Credential>): Credential[] {
   const name = posix.basename(path);
   return [...all.values()].filter((one) => one.path !== path && posix.basename(one.path).startsWith(name));
@@ -111,7 +114,9 @@ function restoredAuthority(file: Credential, copy: X509Certificate[] | undefined
   };
 }
 
-/** A private key cannot be derived, but a copy can be recognized by its public key. */
+/**
+ * Reports a lost private key. It cannot be regenerated, but it can be restored from a copy with the same public key.
+ */
 function lostKey(
   file: Credential,
   wanted: KeyObject | undefined,
@@ -129,7 +134,7 @@ function lostKey(
 interface Issuer {
   bundle: X509Certificate[];
   canIssue: boolean;
-  /** There are certificates, and the CA has signed none of them. */
+  /** Whether the CA appears to have been replaced: certificates exist, but it signed none of them. */
   isRotated: boolean;
 }
 
@@ -198,7 +203,7 @@ function compareKubeconfig(file: Credential, issuer: Issuer, config: KubeadmConf
   const problem = clusterProblem(file, issuer, config) ?? userProblem(file, kubeconfigs[name], issuer);
   if (!problem) return [];
   const found = reissued(file, problem, issuer, `kubeconfig ${config.pki} ${name}`, 'a new kubeconfig');
-  // A failed connection names the server.
+  // The error of a failed connection names the server, so the server's address links that error to this file.
   if (file.server && 'doubt' in problem)
     found.difference.symptoms = [...symptoms, redact(file.server.replace(/^\w+:\/\//, ''))];
   if (name !== 'kubelet') return [found];
@@ -250,7 +255,7 @@ function kubeletKubeconfig({ bundle }: Issuer, { server }: KubeadmConfig): strin
 function compareServiceAccountKey({ all, config }: Context): Comparison[] {
   const [secret, shared] = ['key', 'pub'].map((extension) => all.get(`${config.pki}/sa.${extension}`));
   if (!secret || !shared || (secret.key && shared.key?.equals(secret.key))) return [];
-  // If both are valid, the one that was written later is the wrong one.
+  // If both keys are valid but do not match, the one that was written later is taken to be wrong.
   if (!secret.key || (shared.key && secret.changedMs > shared.changedMs))
     return lostKey(secret, shared.key, all);
   const difference = wholeFile(shared, {

@@ -23,13 +23,13 @@ export interface Comparison {
   difference: Omit<Difference, 'id'>;
   /** The edit applies to `base`, which is the file's text unless that was reformatted. */
   edit?: Edit & { base: string };
-  /** Otherwise, a line of input for `revert-differences.sh`. */
+  /** A line of input for `revert-differences.sh`. It is used if there is no `edit`. */
   instruction?: string;
 }
 
 type Details = Omit<Difference, 'id' | 'path' | 'sha256' | 'readBy' | 'found' | 'expected'>;
 
-/** An observation is stored in Temporal. */
+/** Limits the lines shown for a difference, because the observation is stored in Temporal. */
 const MAX_LINES = 12;
 
 export const fromBackup = 'Restore the file from another master or from a backup.';
@@ -61,7 +61,10 @@ export function compareFile(file: TrackedFile, sources: Sources): Comparison[] {
   }));
 }
 
-/** Reverting single lines would leave a mixture of the two files. */
+/**
+ * Whether the file was overwritten with a different kind of file. It must then be replaced as a whole, because
+ * reverting single lines would leave a mixture of the two.
+ */
 function isAnotherFile({ path, role, readBy, text = '' }: TrackedFile): boolean {
   const [, kind] = /^kind: (Pod|Config|Policy|(?:Cluster|Init|Join|Kubelet)Configuration)$/m.exec(text) ?? [];
   if (kind === undefined) return false;
@@ -98,10 +101,11 @@ function lostFile(file: TrackedFile, reference: FileReference | undefined, sourc
     return [{ difference: wholeFile(file, { ...details, reference: 'defaults', advice: fromBackup }) }];
   const { origin, text, pod } = reference;
   const edit = { start: 0, end: 0, text, found: [], expected: [] };
+  const source = pod ? `${referenceNames[origin]} and the last working pod` : referenceNames[origin];
   const difference = wholeFile(file, {
     ...details,
     reference: origin,
-    correction: `the file is written again from ${referenceNames[origin]}${pod ? ' and the last working pod' : ''}`,
+    correction: `the file is written again from ${source}`,
     ...(origin === 'defaults' && {
       consequence: "the cluster's own settings are unknown, and would be lost",
     }),
@@ -136,7 +140,10 @@ function copyOf(path: string, { settings }: Sources): TrackedFile | undefined {
     .toSorted((one, other) => other.changedMs - one.changedMs)[0];
 }
 
-/** These depend on the order in which the masters joined, and etcd ignores them once it has data. */
+/**
+ * These flags are not differences: they depend on the order in which the masters joined, and etcd ignores them once it
+ * has data.
+ */
 const joinFlag = /^\s*- --initial-cluster(=[\w.-]+=https?:|-state=existing$)/;
 
 function compareLines(
@@ -187,7 +194,10 @@ function identityOf({ found, expected }: Edit): string {
   return hash('sha256', JSON.stringify([found, expected]));
 }
 
-/** What kubeadm or a package writes by itself is public, and so is a misspelling of it. */
+/**
+ * Redacts the lines of an edit for display. A line that kubeadm or a package writes by default is not secret, and
+ * neither is a misspelling of such a line.
+ */
 function shownLines(
   { found, expected }: Edit,
   { origin, text, generated = text }: FileReference,
@@ -222,7 +232,7 @@ function changeOf({ found, expected }: Edit, setting: string): Difference['chang
   return isTuned && !/port$|address$|host$/i.test(setting) ? 'tuned' : 'changed';
 }
 
-/** A flag, a variable, or a key with those of the YAML mappings around it. */
+/** Names the setting that an edit changes: a flag, a variable, or a YAML key together with its parent keys. */
 function settingOf({ start, found, expected }: Edit, text: string): string {
   const line = expected[0] ?? found[0]!;
   const key = /Environment="?(\w+)=/.exec(line)?.[1] ?? keyOf(line);

@@ -18,7 +18,7 @@ import { manifestOf, parseSettings, type Settings } from './settings.ts';
 
 export interface ComparedMaster {
   differences: MasterDifferences;
-  /** By ID. Not redacted, like the next field. */
+  /** By difference ID. Neither this field nor `config` is redacted. */
   comparisons: Map<string, Comparison>;
   /** kubeadm's input for issuing certificates. */
   config: string;
@@ -34,7 +34,7 @@ export interface CompareOptions {
 }
 
 const TIMEOUT_MS = 25_000;
-/** An observation is stored in Temporal. */
+/** Limits the number of differences, because the observation is stored in Temporal. */
 const MAX_DIFFERENCES = 60;
 
 /** Compares a kubeadm master with its references. Takes two round trips, and changes nothing. */
@@ -49,7 +49,7 @@ export async function compareMaster(options: CompareOptions): Promise<ComparedMa
     read(master),
     healthy && read(healthy, 'files').catch(() => undefined),
   ]);
-  // A master that has lost etcd's data has lost these too.
+  // These configurations are stored in etcd. If this master has lost etcd's data, use the healthy master's.
   settings.clusterConfiguration ??= other?.clusterConfiguration;
   settings.kubeletConfiguration ??= other?.kubeletConfiguration;
   const onOtherMaster: Sources['onOtherMaster'] = ({ path, text = '' }) => {

@@ -8,7 +8,10 @@ import type { NodeTransport } from '../../../connections/node/transport.ts';
 import { readingOf } from '../../control-plane/readings.ts';
 import { compareMaster, type CompareOptions } from './compare-master.ts';
 
-/** Adds the differences of each master whose configuration may explain a fault. Otherwise it costs nothing. */
+/**
+ * Adds the differences of each master whose configuration may explain a fault. If there is no such master, nothing is
+ * read.
+ */
 export async function compareMasters(
   observation: Observation,
   transport: NodeTransport,

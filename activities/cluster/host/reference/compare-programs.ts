@@ -45,7 +45,10 @@ function missingProgram(name: string, [path, copy, sha256]: string[]): Compariso
   };
 }
 
-/** The runtime may use another directory, so an error must confirm this too. */
+/**
+ * Reports a missing network configuration. The runtime may use another directory, so this counts only if a logged error
+ * confirms it.
+ */
 function missingNetwork({ files }: Settings): Comparison[] {
   if (files.some(({ path }) => path.startsWith(networkDirectory))) return [];
   const difference = wholeFile(fileOf(networkDirectory, 'unknown'), {

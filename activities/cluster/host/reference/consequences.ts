@@ -7,7 +7,7 @@ import { purposeOf } from './protected-settings.ts';
 import type { Sources } from './references.ts';
 import type { TrackedFile } from './settings.ts';
 
-/** What reverting an edit would risk. A person must then choose it. */
+/** Finds the risks of reverting an edit. An edit with a risk is reverted only if a person selects it. */
 
 type Risk = Pick<Difference, 'consequence' | 'advice'>;
 
@@ -35,10 +35,12 @@ export function riskOf(reversal: Reversal, sources: Sources): Risk {
 function securityRisk({ edit, setting, isNew }: Reversal, { missing }: Sources): Risk | undefined {
   const purpose = purposeOf([setting, ...edit.found.map(keyOf)].join());
   if (purpose === undefined || protectsNothingMore(edit, missing)) return undefined;
-  // An API server encrypts from its first write, even if it never becomes ready.
+  // Reverting to what the pod last worked with is safe, except for encryption: an API server encrypts data from its
+  // first write, even if it never becomes ready.
   if (isNew && edit.expected.length > 0 && purpose !== 'encryption') return undefined;
+  const article = /^[ae]/.test(purpose) ? 'an' : 'a';
   return {
-    consequence: `it would drop ${/^[ae]/.test(purpose) ? 'an' : 'a'} ${purpose} setting`,
+    consequence: `it would drop ${article} ${purpose} setting`,
     advice: `To keep ${setting}, correct it or the file that it names.`,
   };
 }
@@ -58,7 +60,7 @@ function dataRisk({ file, current, reverted }: Reversal, { settings }: Sources):
   const [used, restored] = [now!, then!].map((pod) => hostPathOf(pod, 'data-dir'));
   if (now!.flags.get('wal-dir') !== then!.flags.get('wal-dir'))
     return { consequence: "it would change the location of etcd's WAL" };
-  // Unless the manifest shows which directory it means, any other one may be newer.
+  // If the current manifest does not show which data directory it uses, any other directory may hold newer data.
   const other = settings.etcdData.find((one) => one !== restored && (used === undefined || one === used));
   if (then!.isPartial || used === restored || other === undefined) return undefined;
   return {

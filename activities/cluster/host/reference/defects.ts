@@ -14,18 +14,21 @@ import { isAuditPolicy, type TrackedFile } from './settings.ts';
 /** Finds what is wrong with a file by itself, and the edits that are responsible. */
 
 interface Defect {
-  /** Follows the file's name. */
+  /** Completes a sentence that starts with the file's name. */
   text: string;
-  /** A file that cannot be parsed may hide any number of other defects. */
+  /** The severity. It is highest for a file that cannot be parsed, which may hide any number of other defects. */
   weight: number;
 }
 
 const UNREADABLE = 1_000_000;
 const NOT_UNDERSTOOD = 100;
-/** Each trial parses the file, which blocks the worker. */
+/** Limits the trial reverts, because each one parses the file, which blocks the worker. */
 const MAX_TRIALS = 100;
 
-/** Reverts the most helpful edit until none helps. Returns those edits, each with the defect that it causes. */
+/**
+ * Finds the edits that cause defects, by repeatedly reverting the edit that reduces the defects most, until none does.
+ * Returns each of these edits with the defect that it causes.
+ */
 export function defectiveEdits(
   file: TrackedFile,
   current: string,
@@ -96,7 +99,10 @@ function yamlDefects(
   ]);
 }
 
-/** An error that is nearer to the end is progress. */
+/**
+ * A syntax error weighs less the later it is in the file, so that a revert that fixes the first of several errors
+ * counts as an improvement.
+ */
 function unreadable(format: string, line: number | undefined, text: string): Defect {
   const linesAfter = text.split('\n').length - (line ?? 1);
   return { text: `is not valid ${format} (line ${line ?? 1})`, weight: UNREADABLE + linesAfter };

@@ -26,7 +26,7 @@ interface Part {
   count: number;
 }
 
-/** The comparison takes quadratic time. */
+/** Limits the comparison, which takes quadratic time. */
 const MAX_CHANGED_LINES = 2000;
 
 const MAX_SINGLE_LINES = 8;
@@ -57,8 +57,9 @@ export function editsBetween(current: string, reference: string): Edit[] {
 }
 
 /**
- * If an added or missing item of a list starts like the next one, as with `- hostPath:`, the comparison takes the rest of
- * the one and the start of the other. This moves such a run up to where its item starts.
+ * Aligns added and removed lines with the items of a YAML list. If such an item starts with the same line as the next
+ * one, for example `- hostPath:`, the diff reports the rest of that item and the first line of the next. This function
+ * shifts those lines up to the start of the item.
  */
 function alignWithBlocks(parts: Part[], own: Line[], wanted: Line[]): void {
   const isCommon = (part: Part | undefined) => part !== undefined && !part.added && !part.removed;

@@ -42,7 +42,8 @@ export function kubeadmConfigOf(
   master: { name: string; address: string },
 ): KubeadmConfig {
   const { clusterConfiguration, kubeletConfiguration, patches } = settings;
-  // A single value may be the mistake, so each of the master's own values is decided by a majority.
+  // Any single occurrence of a value may be the mistake, so the most common value in the manifests and the last working
+  // pods is used.
   const texts = components.map((component) =>
     [manifestOf(settings, component)?.text, lastWorkingPod(settings.objects, component)?.command]
       .flat()
@@ -113,7 +114,7 @@ function addressOf({ changes }: Settings, texts: string[], sshAddress: string): 
   throw new Error(`the machine does not have the address ${address}, for which it is configured`);
 }
 
-/** A socket that is not one of the usual ones may be the mistake. */
+/** Returns the runtime's standard socket. A nonstandard one is not used, because it may be the mistake. */
 function socketOf({ name, endpoint }: Settings['runtime']): string {
   const usual = sockets[name] ?? 'containerd/containerd.sock';
   return endpoint === `unix:///run/${usual}` ? endpoint : `unix:///var/run/${usual}`;

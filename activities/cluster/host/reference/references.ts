@@ -84,19 +84,22 @@ function manifestReference(
   if (text === undefined) return undefined;
   const origin = config?.isGuessed ? 'defaults' : 'installer';
   const pod = lastWorkingPod(settings.objects, component);
-  // A pod of a third version is from before an upgrade.
+  // If neither the current nor the generated manifest has the pod's image, the pod is from before an upgrade.
   if (pod && (current === '' || `${current}${text}`.includes(pod.image)))
     return { origin, text: withLostSettings(text, pod, current), generated: text, pod };
   if (pod) return { origin, text: withLostSettings(text, asUpgraded(pod, text), current), generated: text };
   return { origin, text: current === '' && sources.hasOtherMasters ? asJoinedMember(text) : text };
 }
 
-/** If it ever lost its data, a member with the first master's manifest would start a second cluster. */
+/**
+ * Marks etcd's manifest as that of a joining member. With the first master's manifest, a member that lost its data
+ * would start a second cluster.
+ */
 function asJoinedMember(manifest: string): string {
   return manifest.replace(/^( *- --initial-cluster)=.*\n/m, '$&$1-state=existing\n');
 }
 
-/** A drop-in or an environment file that no installer writes would be empty. */
+/** Returns a file's default content. It is empty for a drop-in or an environment file that no installer writes. */
 function defaultText(
   { path, role, text = '' }: TrackedFile,
   { runtime, images }: Settings,
@@ -111,7 +114,7 @@ function defaultText(
     : undefined;
 }
 
-/** The files that the programs need. A missing one counts only at the place where it belongs. */
+/** Returns the files that the programs need. A missing file is included only at its expected path. */
 export function filesToCompare({ settings, config }: Sources): TrackedFile[] {
   const { files, unchanged } = settings;
   const existing = files.filter(({ sha256 }) => sha256 !== 'missing');

@@ -15,7 +15,10 @@ export async function revertInput(access: ClusterAccess, node: string, files: st
   return inputFor(await compareMaster({ transport, signal, ...(await currentRoleOf(access, node)) }), files);
 }
 
-/** A single master is not observed, because the cluster is down for as long as this takes. */
+/**
+ * Finds a healthy master to compare with. A cluster with one master is not observed, because there is no other, and the
+ * observation would prolong the outage.
+ */
 async function currentRoleOf({ cluster, transport, signal }: ClusterAccess, node: string): Promise<Role> {
   const master = { name: node, address: cluster.masters[node]!.address };
   if (Object.keys(cluster.masters).length === 1)

@@ -9,9 +9,9 @@ import { configMapEntry, parseStoredObjects, type StoredObject } from './stored-
 
 /** What `reference/read-settings.sh` found on a master. It is not redacted, and must not leave the activity. */
 export interface Settings {
-  /** Those that a program reads, or would read if they existed. */
+  /** The files that a program reads, or would read if they existed. */
   files: TrackedFile[];
-  /** By path, also the copies. */
+  /** The content of these files and of their copies, by path. */
   contents: Map<string, NodeFile>;
   changes: HostChanges;
   /** Each line is `PATH COPY`, for a file that is missing or empty. */

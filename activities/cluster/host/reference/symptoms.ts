@@ -1,15 +1,17 @@
 import { redactSetting } from '../changes/redact-setting.ts';
 import type { Edit } from './edits.ts';
 
-/** An observation is stored in Temporal. */
+/** Limits the number of symptoms, because the observation is stored in Temporal. */
 const MAX_SYMPTOMS = 10;
 
 /** The words by which an error can point to an edit without quoting it. `text`: the edited file. */
 export function symptomsOf({ found, expected }: Edit, text: string): string[] {
   const [own, wanted] = [found.join('\n'), expected.join('\n')];
+  const addsProxy = /\bhttps?_proxy\b/i.test(own) && wanted === '';
+  const changesEncryption = wanted.includes('--encryption-provider-config');
   return [
-    ...(/\bhttps?_proxy\b/i.test(own) && wanted === '' ? ['proxyconnect'] : []),
-    ...(wanted.includes('--encryption-provider-config') ? ['tried to read encrypted data'] : []),
+    ...(addsProxy ? ['proxyconnect'] : []),
+    ...(changesEncryption ? ['tried to read encrypted data'] : []),
     ...tablesNamedBy(own, text).flatMap(pathsIn),
   ].slice(0, MAX_SYMPTOMS);
 }

@@ -4,7 +4,7 @@ import { type Edit, keyOf } from './edits.ts';
 import { purposeOf } from './protected-settings.ts';
 import type { WorkingPod } from './stored-objects.ts';
 
-/** The last pod that worked knows the manual edits that kubeadm does not. */
+/** Recovers manual edits of a manifest, which kubeadm has no record of, from the last pod that worked. */
 
 type Container = Pick<WorkingPod, 'image' | 'command'> & Partial<Pick<WorkingPod, 'env' | 'volumeMounts'>>;
 
@@ -13,8 +13,8 @@ interface Manifest {
 }
 
 /**
- * Adds to kubeadm's manifest what the pod had and the current file has lost. A regenerated manifest then keeps a flag
- * that was added by hand, and a mistake in such a flag has a right value.
+ * Adds the settings that the last working pod had, and that the current file has lost, to kubeadm's manifest. A
+ * regenerated manifest then keeps a manually added flag, and a mistake in such a flag can be corrected.
  */
 export function withLostSettings(generated: string, pod: WorkingPod, current: string): string {
   const manifest = parse(generated, { version: '1.1' }) as Manifest;
@@ -38,8 +38,9 @@ export function withLostSettings(generated: string, pod: WorkingPod, current: st
 }
 
 /**
- * What a pod from before an upgrade still says about the new manifest. An upgrade drops manual edits, but the old pod also
- * has flags that the new version has retired, so only those that protect the cluster are taken, with their volumes.
+ * Adapts a pod from before an upgrade to the new manifest. An upgrade drops manual edits, but the old pod also has
+ * flags that the new version has removed. Only the flags that protect the cluster are therefore kept, with their
+ * volumes.
  */
 export function asUpgraded(pod: WorkingPod, generated: string): WorkingPod {
   const [{ image, command }] = (parse(generated, { version: '1.1' }) as Manifest).spec.containers;

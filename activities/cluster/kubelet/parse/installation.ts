@@ -14,16 +14,15 @@ export function parseInstallation({
 }: Values): NodeInstallation {
   // The names end up in a command that the user is told to run as root.
   const programs = ['jq', 'crictl'].filter((name) => linesOf(missingPrograms).includes(name));
+  const missing = { programs, ...(packageManager && { packageManager: verbatim(packageManager, 20) }) };
   return {
-    // Older scripts do not say.
+    // Older scripts omit `installed`, which counts as recognized.
     isRecognized: installed !== '',
     ...(externalEtcd !== undefined && { externalEtcd: redact(externalEtcd, 300) }),
     ...(systemdEtcd !== undefined && { systemdEtcd: { members: countMembers(systemdEtcd) } }),
     images: linesOf(images).map((image) => verbatim(image, 300)),
     ...(manifestErrors && { manifestErrors: linesOf(manifestErrors).map((line) => redact(line, 300)) }),
-    ...(programs.length > 0 && {
-      missing: { programs, ...(packageManager && { packageManager: verbatim(packageManager, 20) }) },
-    }),
+    ...(programs.length > 0 && { missing }),
     ...(upgrading === 'yes' && { isUpgrading: true }),
   };
 }

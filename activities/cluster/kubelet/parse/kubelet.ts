@@ -166,15 +166,15 @@ function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Ku
   if (state === 'missing') return { state };
   if (state === 'unreadable') return { state, detail: redact(field('detail'), 200) };
   if (state !== 'present') throw new Error(`${prefix}.state: '${redact(state, 40)}' is not a valid state`);
+  const optional = (name: string) => (field(name) === '' ? undefined : verbatim(field(name)));
   return {
     state,
     sha256: hash(field('sha256'), `${prefix}.sha256`),
     server: verbatim(field('server')),
     caSha256: field('caSha256') === 'missing' ? 'missing' : hash(field('caSha256'), `${prefix}.caSha256`),
-    ...(field('tlsServerName') === '' ? {} : { tlsServerName: verbatim(field('tlsServerName')) }),
+    ...ifDefined({ tlsServerName: optional('tlsServerName') }),
     credential: credentialOf(field),
-    ...(field('certificatePath') === '' ? {} : { certificatePath: verbatim(field('certificatePath')) }),
-    ...(field('keyPath') === '' ? {} : { keyPath: verbatim(field('keyPath')) }),
+    ...ifDefined({ certificatePath: optional('certificatePath'), keyPath: optional('keyPath') }),
     ...embeddedIn(field('embeddedPem')),
   };
 }

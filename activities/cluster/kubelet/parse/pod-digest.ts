@@ -33,8 +33,9 @@ interface Pod {
 }
 
 /**
- * A hash that a static pod's manifest shares with its mirror pod. The kubelet's own hash cannot be computed outside it.
- * A default that is not listed here makes equal pods look different, which is the safe mistake.
+ * Returns a hash that is the same for a static pod's manifest and its mirror pod. The kubelet's own hash cannot be
+ * computed outside the kubelet. If a default is missing from `defaults`, equal pods appear different, which is safer
+ * than the opposite.
  */
 export function podDigest({ metadata = {}, spec }: Pod): string {
   const annotations = Object.entries(metadata.annotations ?? {}).filter(
