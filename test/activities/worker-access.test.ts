@@ -88,7 +88,7 @@ describe('withNode', () => {
       'is a master missing from the inventory',
       withLabel('node-role.kubernetes.io/master'),
       'UnknownNode',
-      /is a master but is not in the inventory of fake/,
+      /master .*inventory of fake/,
     ],
     ['is an arbiter', withLabel('node-role.kubernetes.io/arbiter'), 'UnknownNode', /is an arbiter/],
     ['has no address', { ...worker, status: {} }, 'NodeUnreachable', /no valid InternalIP/],

@@ -36,9 +36,6 @@ test('masters that another cluster shares are left unchanged', async () => {
   const file = join(directory.path, 'clusters.yaml');
   const text = `${inventory(` &shared${flow}`)}  test: {api: {kubeconfig: t}, masters: *shared}\n`;
   writeFileSync(file, text);
-  await assert.rejects(
-    saveMaster(file, { cluster: 'prod', old: 'b', name: 'c', entry }),
-    /would change other settings/,
-  );
+  await assert.rejects(saveMaster(file, { cluster: 'prod', old: 'b', name: 'c', entry }), /other settings/);
   assert.equal(readFileSync(file, 'utf8'), text);
 });

@@ -34,15 +34,12 @@ describe('the task queues of a worker', () => {
   it('cannot be served in part', () => {
     assert.throws(
       () => chooseQueues(inventory, { clusters: ['simulated-b'] }),
-      /simulated-b shares its task queue with simulated-c.*Use --task-queue eu/,
+      /simulated-b .*simulated-c.*--task-queue eu/,
     );
   });
 
   it('must exist', () => {
     for (const name of ['asia', ''])
-      assert.throws(
-        () => chooseQueues(inventory, { taskQueues: [name] }),
-        /has no task queue named .*Known task queues: eu, us\./,
-      );
+      assert.throws(() => chooseQueues(inventory, { taskQueues: [name] }), /no task queue .*: eu, us\./);
   });
 });

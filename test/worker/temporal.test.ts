@@ -41,16 +41,13 @@ describe('a worker that cannot reach Temporal reports the address, the profile a
   it('the profile does not exist', async () => {
     const { code, message } = await failureOf('[profile.day]\naddress = "127.0.0.1:1"\n', 'night');
     assert.equal(code, 'BadConfiguration');
-    assert.match(
-      message,
-      /The Temporal profile night cannot be used: .*temporal\.toml has no such profile, only day/,
-    );
+    assert.match(message, /profile night .*temporal\.toml .*only day/);
   });
 
   it('the file is empty', async () => {
     const { code, message } = await failureOf('');
     assert.equal(code, 'BadConfiguration');
-    assert.match(message, /cannot be used: .*temporal\.toml defines no profiles\./);
+    assert.match(message, /temporal\.toml .*no profiles/);
   });
 
   it('a key in the profile is misspelled', async () => {

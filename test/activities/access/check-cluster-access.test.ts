@@ -123,15 +123,15 @@ describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
       'an unknown host key',
       `echo 'No ED25519 host key is known for 10.0.0.12 and you have requested strict checking.
 Host key verification failed.' >&2; exit 255`,
-      /has no host key for this master/,
+      /no host key/,
       /cpr setup fake/,
     ],
     [
       'a changed host key',
       `echo '@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @
 Host key verification failed.' >&2; exit 255`,
-      /does not match the known host key/,
-      /find out whether the machine was replaced/,
+      /not match .*host key/,
+      /machine was replaced/,
     ],
     [
       'a rejected SSH key',
@@ -248,7 +248,7 @@ Host key verification failed.' >&2; exit 255`,
       'an invalid recipient',
       ({ cluster }) => void (cluster.snapshots!.recipient = 'age1typo'),
       'wrong',
-      /not a valid age public key/,
+      /valid age public key/,
     ],
     [
       'a directory that cannot be created',

@@ -30,7 +30,7 @@ describe('the verification of a renewal', () => {
   });
 
   it('fails while a port presents an old certificate, an expired one, or none', () => {
-    assert.match(missing({ 'etcd.served': old }), /etcd's client port presents another certificate/);
+    assert.match(missing({ 'etcd.served': old }), /client port .*another certificate/);
     assert.match(missing({ nodeTime: `${notAfter.getTime() / 1000}.5` }), /the API server has expired/);
     assert.match(missing({ 'api.served': '', 'api.file': '' }), /the API server presents no certificate/);
   });

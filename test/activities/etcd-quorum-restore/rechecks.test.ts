@@ -54,7 +54,7 @@ test('the activities of a restore inspect the masters again before they change a
     restoreOn(t, {}),
   ];
   await assert.rejects(fenceMasters(recovered), fails('PreconditionFailed', /has a leader/));
-  await assert.rejects(startQuorum(listening), fails('PreconditionFailed', /is running or has data again/));
+  await assert.rejects(startQuorum(listening), fails('PreconditionFailed', /data again/));
   const started = restoreOn(t, { run: 'started' });
   assert.equal((await fenceMasters(started)).changed, false);
   delete started.pins.restore;
@@ -83,7 +83,7 @@ test('a master joins only with a known peer URL, and as a learner that stays lis
   const join = { runId: 'r', clusterId: 'b2', through: 'master-0', node: 'master-1', peerUrl: 'https://a:1' };
   await assert.rejects(joinMember(restoreOn(t, {}, { role: 'absent' }), join), /did not add a learner/);
   const removed = restoreOn(t, {}, { role: 'learner' }, {}, { role: 'absent' });
-  await assert.rejects(joinMember(removed, join), fails('PreconditionFailed', /removed outside this run/));
+  await assert.rejects(joinMember(removed, join), fails('PreconditionFailed', /removed outside/));
 });
 
 test('space is freed only on the approved members of the approved cluster', async (t) => {

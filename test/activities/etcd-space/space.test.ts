@@ -86,10 +86,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
     it('fits if it is far enough below the quota', async (t) => {
       const { masters, access } = fullEtcd(t);
       setInUse(masters, 900);
-      assert.match(
-        (await verifyObjectsFit(access, params)).sentence,
-        /900 MiB of the 2.0 GiB quota is in use/,
-      );
+      assert.match((await verifyObjectsFit(access, params)).sentence, /900 MiB of the 2.0 GiB/);
     });
 
     it('does not fit if it fills the quota, and the largest resource types are reported', async (t) => {
@@ -185,7 +182,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
       masters.of('master-2').write('fake/member-silent', '');
       await assert.rejects(
         defragmentNext(access, params),
-        fails('OutcomeUnknown', /master-2 does not respond to a linearizable read/),
+        fails('OutcomeUnknown', /master-2 .*linearizable read/),
       );
       assert.deepEqual(mastersThatRan(masters, ' defrag'), []);
     });

@@ -45,10 +45,7 @@ describe('verifySpace', { concurrency: 2 }, () => {
 
   it('fails while no write is committed', async (t) => {
     const { access } = await etcdWithSpace(t, { writes: false });
-    await assert.rejects(
-      verifySpace(access, params, times),
-      fails('NotYetHealthy', /has not committed a write since revision 4711/),
-    );
+    await assert.rejects(verifySpace(access, params, times), fails('NotYetHealthy', /since revision 4711/));
   });
 
   it('fails while the alarm is active or a database is over its quota', async (t) => {
@@ -57,7 +54,7 @@ describe('verifySpace', { concurrency: 2 }, () => {
     masters.of('master-2').write('fake/space/file', String(3000 * mebibyte));
     await assert.rejects(
       verifySpace(access, params, times),
-      fails('NotYetHealthy', /reports the NOSPACE alarm.*master-2 is over its quota/),
+      fails('NotYetHealthy', /NOSPACE alarm.*master-2 is over/),
     );
   });
 

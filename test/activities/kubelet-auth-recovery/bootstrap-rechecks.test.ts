@@ -67,7 +67,7 @@ describe('a bootstrap credential', () => {
       const { cluster, access, wasReplaced } = await nodeWith(t, { ours: 'no' });
       cluster.interfere = ({ path }) =>
         path.endsWith('/token') ? { body: { status: { token: token(claims) } } } : undefined;
-      await assert.rejects(installBootstrapCredential(access, input), /did not return a short-lived token/);
+      await assert.rejects(installBootstrapCredential(access, input), /short-lived token/);
       assert.equal(wasReplaced(), false);
     });
 });

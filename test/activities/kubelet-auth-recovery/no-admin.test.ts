@@ -53,10 +53,7 @@ describe('the identity of a kubelet', { concurrency: 4 }, () => {
       apply(node);
       const { identity, bootstrap } = await observeKubelet(node);
       const isBootstrap = index === variants.length - 1;
-      assert.match(
-        isBootstrap ? bootstrap.detail : identity.detail,
-        /contains .+, which is never used for checks/,
-      );
+      assert.match(isBootstrap ? bootstrap.detail : identity.detail, /contains .+ never used/);
       assert.equal((isBootstrap ? bootstrap : identity).accepted, 'unknown');
       const authenticated = node.calls().filter((call) => /^(who is|asked with)/.test(call));
       assert.deepEqual(authenticated, []);

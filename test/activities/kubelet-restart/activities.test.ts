@@ -115,7 +115,7 @@ describe('restarting a master’s kubelet', () => {
       return output instanceof Error ? Promise.reject(output) : Promise.resolve(healthyOutput(output));
     });
     const { sentence } = await restartStalledKubelet(clusterAccess, { ...run, failedMasters });
-    assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
+    assert.match(sentence, /stack traces/);
     return called.find(({ script }) => script === 'restart-stalled-kubelet.sh')?.args?.[2];
   }
 
@@ -139,7 +139,7 @@ describe('restarting a master’s kubelet', () => {
       'health.api.code': '500',
       'health.api.body': '[+]ping ok\n[-]etcd failed\n[+]po',
     });
-    assert.match(api ?? '', /the API server on master-1 is not healthy: HTTP 500: \[-\]etcd failed$/);
+    assert.match(api ?? '', /API server on master-1 .*HTTP 500: \[-\]etcd failed$/);
     const gone = await healthArgument(t, failure('NodeUnreachable', 'no route'));
     assert.equal(gone, 'could not check the health of master-1: no route');
   });

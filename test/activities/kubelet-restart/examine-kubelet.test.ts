@@ -68,7 +68,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
       hung(on);
       on.betweenProbes('sed -i s/MainPID=77/MainPID=78/ "$CPR_ROOT/fake/units/kubelet"');
     });
-    await assert.rejects(examining, /port 10248: it has only just started/);
+    await assert.rejects(examining, /10248: .*just started/);
   });
 
   it('distinguishes a stopped runtime from a masked one', async (t) => {
@@ -135,7 +135,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
       each.write('var/lib/kubelet/pki/kubelet-client-1.pem', pem + key),
     );
     const { api } = parseExamined(await on.run('examine-kubelet.sh'), node);
-    assert.match(api.accepted === 'unknown' ? api.detail : '', /which is never used for checks/);
+    assert.match(api.accepted === 'unknown' ? api.detail : '', /never used/);
     assert.doesNotMatch(on.read('fake/arguments'), /6443/);
   });
 

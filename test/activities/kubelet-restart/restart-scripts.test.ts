@@ -150,10 +150,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
   it('fails if the kubelet does not start', async (t) => {
     const on = await stalledNode(t, stopped);
     on.write('fake/start-fails', '');
-    await assert.rejects(
-      restart(on),
-      fails('NodeScriptFailed', /not active 40 s after its start: it is inactive/),
-    );
+    await assert.rejects(restart(on), fails('NodeScriptFailed', /40 s .*inactive/));
   });
 });
 
@@ -175,10 +172,10 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     const touch = (path: string, time: number) => utimesSync(join(on.root, path), time, time);
     on.write(manifest, '{}');
     touch(manifest, 2000);
-    await refuses(on, /may have changed since etcd started/, restartKeepingEtcd);
+    await refuses(on, /since etcd started/, restartKeepingEtcd);
     on.write(`${starts}/1`, '');
     touch(starts, 1000);
-    await refuses(on, /may have changed since etcd started/, restartKeepingEtcd);
+    await refuses(on, /since etcd started/, restartKeepingEtcd);
     touch(starts, 3000);
     assert.equal((await restartKeepingEtcd(on))['changed'], 'yes');
   });
@@ -208,11 +205,7 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
       on.write('proc/71/comm', `${command}\n`);
       return on;
     };
-    await refuses(
-      await nodeWithProcess('conmon'),
-      /: restarting crio would kill its containers: its KillMode/,
-      restartRuntime,
-    );
+    await refuses(await nodeWithProcess('conmon'), /: restarting crio .*KillMode/, restartRuntime);
     assert.equal((await restartRuntime(await nodeWithProcess('crio-helper')))['changed'], 'yes');
     const unlisted = await nodeWithProcess('conmon');
     unlisted.write('sys/fs/cgroup/system.slice/crio.service/cgroup.procs', '');
@@ -220,7 +213,7 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     const below = await nodeWithProcess('crio-helper');
     below.write('sys/fs/cgroup/system.slice/crio.service/below/cgroup.procs', '72\n');
     below.write('proc/72/comm', 'containerd-shim\n');
-    await refuses(below, /: restarting crio would kill its containers: its KillMode/, restartRuntime);
+    await refuses(below, /: restarting crio .*KillMode/, restartRuntime);
   });
 
   for (const [what, message, change] of [

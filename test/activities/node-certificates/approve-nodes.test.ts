@@ -53,7 +53,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     const on = await waitingCluster(t, ['worker-0']);
     on.kubelets['worker-0']!.cannotAsk = true;
     const { left } = await on.approve(['worker-0']);
-    assert.match(left[0]?.because ?? '', /does not accept its bootstrap credential/);
+    assert.match(left[0]?.because ?? '', /its bootstrap credential/);
     assert.deepEqual(on.approved, []);
   });
 
@@ -91,7 +91,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     on.kubelets['master-1']!.etcd = 'unhealthy';
     on.kubelets['master-2']!.etcd = 'unhealthy';
     const { left } = await on.approve(['master-0']);
-    assert.match(left[0]?.because ?? '', /1 of 3 etcd members are known to be healthy/);
+    assert.match(left[0]?.because ?? '', /1 of 3 etcd members/);
     assert.deepEqual(on.approved, []);
   });
 

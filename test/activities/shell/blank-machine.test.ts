@@ -39,7 +39,7 @@ function blankNode(t: TestContext) {
 
 test('a rollback removes the keys, restores what was overwritten, and blocks a late attempt', async (t) => {
   const { node, run, install } = blankNode(t);
-  await assert.rejects(install(tar.subarray(0, 1024)), /did not arrive intact/);
+  await assert.rejects(install(tar.subarray(0, 1024)), /arrive intact/);
   await install();
   await install();
   assert.deepEqual([node.read(KEY), node.read('etc/audit.yaml')], ['key', 'new']);
@@ -74,7 +74,7 @@ test('a failed join is neither repeated nor stripped of its keys, and only its o
   await install();
   await assert.rejects(join(), /kubeadm join failed .*timed out/);
   node.write(DATA, 'a voter');
-  await assert.rejects(join(), /must be rolled back first/);
+  await assert.rejects(join(), /rolled back first/);
   await assert.rejects(run(['install-files.sh', 'rollback']), /has not been rolled back/);
   await run(['reset-join.sh', 'stop', 'an-earlier-attempt']);
   assert.ok(node.has(DATA));

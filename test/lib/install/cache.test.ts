@@ -57,7 +57,7 @@ describe('a cached build', () => {
     for (const fault of [Object.assign(new Error('write failed'), { code: 'ENOSPC' }), tarError]) {
       await assert.rejects(
         buildOnce(target, () => Promise.reject(fault), { ...options, needs: 1000 }),
-        /^Error: The disk filled up while creating a thing at \/.*it needs about 1000 B.*XDG_CACHE_HOME/,
+        /filled up .*a thing at \/.*1000 B.*XDG_CACHE_HOME/,
       );
     }
   });

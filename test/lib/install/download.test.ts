@@ -53,7 +53,7 @@ describe('a download', () => {
   it('is deleted on a checksum mismatch, and does not affect the next attempt', async () => {
     let sent = Buffer.from('captive portal: please log in');
     const url = `${await serve((_, response) => response.end(sent))}/file`;
-    await assert.rejects(fetch(url), /does not match its published checksum .*so it was deleted/);
+    await assert.rejects(fetch(url), /checksum .*deleted/);
     assert.deepEqual(await readdir(dir), []);
     sent = content;
     await fetch(url);

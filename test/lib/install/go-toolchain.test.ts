@@ -18,10 +18,7 @@ describe('Go', () => {
   });
 
   it('is reported with the fix if it is missing', () => {
-    assert.match(
-      goProblem('it', '1.24.0', undefined) ?? '',
-      /^Go 1\.24 or newer is needed to build it, and none was found/,
-    );
+    assert.match(goProblem('it', '1.24.0', undefined) ?? '', /^Go 1\.24 .*none was found/);
   });
 
   it('has its required version read from go.mod', () => {

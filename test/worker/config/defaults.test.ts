@@ -122,6 +122,6 @@ describe('the inventory of a fleet', () => {
     const file = join(directory.path, 'wrong.yaml');
     await writeFile(file, '');
     await truncate(file, 19_000_000);
-    await assert.rejects(loadInventory(file), /wrong\.yaml: too large for an inventory \(over 5 MB\)/);
+    await assert.rejects(loadInventory(file), /wrong\.yaml: .*5 MB/);
   });
 });

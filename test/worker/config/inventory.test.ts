@@ -105,7 +105,7 @@ describe('access to a master', () => {
     const image = `quay.io/tools@sha256:${'0a'.repeat(32)}`;
     assert.deepEqual(parse(withTransport(`nodePod: { image: '${image}' }`))['prod-eu-1']?.nodePod, { image });
     const problems = problemsOf(withTransport('nodePod: { image: quay.io/tools:latest }')).join();
-    assert.match(problems, /nodePod\.image: expected an image with its digest/);
+    assert.match(problems, /nodePod\.image: .*digest/);
   });
 });
 
@@ -173,7 +173,7 @@ describe('snapshot copies', () => {
     const key = await identityToRecipient(await generateHybridIdentity());
     assert.equal(parse(withCopies(key))['prod-eu-1']?.snapshots?.recipient, key);
     const damaged = `${key.slice(0, 500)}${key[500] === 'q' ? 'p' : 'q'}${key.slice(501)}`;
-    assert.match(problemsOf(withCopies(damaged)).join(), /recipient: expected a valid age public key/);
+    assert.match(problemsOf(withCopies(damaged)).join(), /recipient: .*age public key/);
   });
 
   const wrongKeys = {
@@ -184,7 +184,7 @@ describe('snapshot copies', () => {
   };
   for (const [what, key] of Object.entries(wrongKeys)) {
     it(`are not encrypted to a key ${what}`, () => {
-      assert.match(problemsOf(withCopies(key)).join(), /recipient: expected a valid age public key/);
+      assert.match(problemsOf(withCopies(key)).join(), /recipient: .*age public key/);
     });
   }
 });

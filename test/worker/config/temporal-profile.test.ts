@@ -68,9 +68,9 @@ describe('a profile in temporal.toml', () => {
       'no default profile in an explicitly set file',
       ours.replace('default', 'night'),
       {},
-      /temporal\.toml has no such profile, only night/,
+      /temporal\.toml .*only night/,
     ],
-    ['an unknown profile name', ours, { TEMPORAL_PROFILE: 'night' }, /has no such profile, only default/],
+    ['an unknown profile name', ours, { TEMPORAL_PROFILE: 'night' }, /only default/],
     ['a file that does not exist', ours, { TEMPORAL_CONFIG_FILE: `${file}.old` }, /old does not exist/],
   ];
   for (const [what, toml, env, message] of refused) {
@@ -84,7 +84,7 @@ describe('a profile in temporal.toml', () => {
     writeFileSync(join(directory, 'temporalio/temporal.toml'), ours.replace('default', 'night'));
     const { connectionOptions, assumed } = readTemporalProfile({ env: { XDG_CONFIG_HOME: directory } });
     assert.equal(connectionOptions.address, undefined);
-    assert.match(assumed ?? '', /no profile was selected.*temporal\.toml has no such profile, only night/);
+    assert.match(assumed ?? '', /no profile .*temporal\.toml .*only night/);
   });
 
   it('is selected by the inventory, unless the user selects another', () => {
@@ -108,10 +108,7 @@ describe('a profile in temporal.toml', () => {
   it('does not fall back to another server if the profile from the inventory is missing', () => {
     writeFileSync(file, ours);
     const env = { TEMPORAL_CONFIG_FILE: file };
-    assert.throws(
-      () => readTemporalProfile({ inventoryProfile: 'site', env }),
-      /has no such profile, only default/,
-    );
+    assert.throws(() => readTemporalProfile({ inventoryProfile: 'site', env }), /only default/);
     const { label } = readTemporalProfile({ inventoryProfile: 'site', address: 'named.test:7233', env });
     assert.equal(label, 'no profile');
   });

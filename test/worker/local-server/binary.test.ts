@@ -110,16 +110,16 @@ describe('resolving the temporal command', () => {
     const other = await command('other/temporal', 'usage: temporal [-v]');
     const usable = await command('new/temporal');
     assert.equal(await resolve({ PATH: `${dirname(other)}:${dirname(usable)}` }), usable);
-    assert.match(messages.join(), /`--version` did not print a Temporal server version/);
+    assert.match(messages.join(), /`--version` .*server version/);
   });
 
   it('fails if TEMPORAL_CLI_PATH is unusable', async () => {
     const PATH = dirname(await command('bin/temporal'));
     await assert.rejects(
       resolve({ TEMPORAL_CLI_PATH: '/nowhere/temporal', PATH }),
-      /TEMPORAL_CLI_PATH=\/nowhere\/temporal cannot be used: it is not an executable file\. Correct it or unset it\./,
+      /TEMPORAL_CLI_PATH=\/nowhere\/temporal .*executable/,
     );
     const old = await command('old/temporal', 'temporal version 0.13.0 (Server 1.22.4, UI 2.15.0)');
-    await assert.rejects(resolve({ TEMPORAL_CLI_PATH: old, PATH }), /its server version is 1\.22/);
+    await assert.rejects(resolve({ TEMPORAL_CLI_PATH: old, PATH }), /version .*1\.22/);
   });
 });

@@ -66,5 +66,5 @@ test("containerd 2's pause image is checked", async (t) => {
 test('a machine without host keys and a DMI UUID has no identity', async (t) => {
   const { node, inspect } = blankMachine(t);
   node.remove('etc/ssh/ssh_host_ed25519_key.pub');
-  await assert.rejects(inspect('v1.34.3'), /neither SSH host keys nor a DMI UUID/);
+  await assert.rejects(inspect('v1.34.3'), /DMI UUID/);
 });

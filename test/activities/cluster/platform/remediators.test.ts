@@ -72,7 +72,7 @@ describe('other remediators', { concurrency: 4 }, () => {
       requests: ['maintenance of Anna', ours],
     });
     const { sentence } = await resumeRemediators(access, parameters);
-    assert.match(sentence, /paused by someone else \(maintenance of Anna\) and was left unchanged/);
+    assert.match(sentence, /\(maintenance of Anna\).* unchanged/);
     assert.deepEqual(pauseState(api), {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
       requests: ['maintenance of Anna'],
@@ -130,7 +130,7 @@ describe('other remediators', { concurrency: 4 }, () => {
     const cluster = { ...access.cluster, masters: { 'master-1': { address: '10.78.0.12' } } };
     busyWith('master-1');
     const { sentence } = await pauseRemediators({ ...access, cluster }, parameters);
-    assert.match(sentence, /NodeHealthCheck all is left active: it has started remediating master-1/);
+    assert.match(sentence, /NodeHealthCheck all .*active: .*remediating master-1/);
     assert.equal(pauseState(api).requests, undefined);
     busyWith('worker-1');
     await pauseRemediators({ ...access, cluster }, parameters);

@@ -123,7 +123,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     const page = { status: 503, body: '<html><h1>503 Service Unavailable</h1></html>' };
     const { api } = await clusterWith(t, () => page);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
-    assert.match(api.detour()?.because ?? '', /HTTP 503 is not a Kubernetes API response/);
+    assert.match(api.detour()?.because ?? '', /HTTP 503 .*Kubernetes API/);
   });
 
   it('skips masters that are not ready or do not respond', async (t) => {

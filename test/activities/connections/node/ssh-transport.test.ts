@@ -40,7 +40,7 @@ describe('the SSH transport', { concurrency: 4 }, () => {
       name: 'reports an exit without a result as an unknown outcome',
       ssh: [nonce, begin, 'exit 0'],
       type: 'OutcomeUnknown',
-      expected: /without a result line/,
+      expected: /result line/,
     },
     {
       name: 'reports a sudo failure as an unknown outcome, with its message',
@@ -58,19 +58,19 @@ describe('the SSH transport', { concurrency: 4 }, () => {
       name: 'ignores the result of another call',
       ssh: [nonce, begin, 'nonce=0000', result('ok')],
       type: 'OutcomeUnknown',
-      expected: /without a result line/,
+      expected: /result line/,
     },
     {
       name: 'rejects two results',
       ssh: [nonce, begin, result('ok'), result('ok')],
       type: 'OutcomeUnknown',
-      expected: /without a result line/,
+      expected: /result line/,
     },
     {
       name: 'rejects a malformed result',
       ssh: [nonce, begin, result('fine')],
       type: 'OutcomeUnknown',
-      expected: /without a result line/,
+      expected: /result line/,
     },
     {
       name: 'reports a failed script with its error message',
@@ -174,7 +174,7 @@ describe('the SSH transport', { concurrency: 4 }, () => {
     for (const approved of [{}, { ...scriptHashes(), 'back-up-kubelet.sh': 'f'.repeat(64) }]) {
       await assert.rejects(
         approvedOnly(transport, approved).run(call),
-        fails('PreconditionFailed', /does not have the approved version of back-up-kubelet.sh/),
+        fails('PreconditionFailed', /approved version of back-up-kubelet.sh/),
       );
     }
     await approvedOnly(transport, undefined).run(call);

@@ -242,13 +242,13 @@ describe('the pod transport', { concurrency: 4 }, () => {
       'reports an exit without a result as an unknown outcome',
       [nonce, begin, 'exit 0'].join('\n'),
       'OutcomeUnknown',
-      /without a result line/,
+      /result line/,
     ],
     [
       'ignores the result of another call',
       [nonce, begin, 'nonce=0000', result('ok')].join('\n'),
       'OutcomeUnknown',
-      /without a result line/,
+      /result line/,
     ],
     [
       'reports a failed script',

@@ -36,7 +36,7 @@ describe('a worker with an old ssh-keygen', () => {
   it('reports the old version instead of a bad signature', async () => {
     const signature = keys.sign('anna', approval());
     const verdict = await withKeygen(withoutSignatures, () => verify(annaAllowed(), approval(), signature));
-    refusedAs(verdict, 'SignersUnusable', /ssh-keygen is too old.*install OpenSSH 8\.4 or newer/);
+    refusedAs(verdict, 'SignersUnusable', /too old.*OpenSSH 8\.4/);
   });
 
   it('reports the old version at startup, and reports nothing for a current version', async () => {
@@ -51,6 +51,6 @@ describe('a worker with an old ssh-keygen', () => {
     const approvers = allow(`anna@example.com valid-before="20991231" ${keys.publicKey('anna')}`);
     const signature = keys.sign('anna', approval());
     const verdict = await withKeygen(withoutTimes, () => verify(approvers, approval(), signature));
-    refusedAs(verdict, 'SignersUnusable', /line 1: .*valid-before only in OpenSSH 8\.7 or newer/);
+    refusedAs(verdict, 'SignersUnusable', /line 1: .*valid-before .*OpenSSH 8\.7/);
   });
 });

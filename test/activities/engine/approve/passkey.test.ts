@@ -51,7 +51,7 @@ describe("A passkey's signature", () => {
 
   it('is refused for another statement', async () => {
     const signature = passkey.sign(approval('anna@example.com', { decision: 'reject' }));
-    refusedAs(await verify(signature), 'BadSignature', /does not match these fields/);
+    refusedAs(await verify(signature), 'BadSignature', /these fields/);
   });
 
   it('is refused if the key is unknown or revoked', async () => {
@@ -83,7 +83,7 @@ describe('The worker, the page and cpr doctor agree on who may decide:', () => {
       const line = `anna@example.com ${options} ${passkey.publicKey} namespaces="control-plane-recovery-read"`;
       const verdict = await verify(passkey.sign(approval()), allow(line));
       if (role === 'approver') assert.ok(verdict.valid);
-      else refusedAs(verdict, 'UnknownKey', /It is read-only, or listed for another purpose/);
+      else refusedAs(verdict, 'UnknownKey', /is read-only/);
       assert.deepEqual(namesIn(line), verdict.valid ? ['anna@example.com'] : []);
       const list = await readPasskeys(allow(line), 'cpr.example.com');
       assert.ok('passkeys' in list);

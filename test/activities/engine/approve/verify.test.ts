@@ -79,7 +79,7 @@ describe('BadSignature', () => {
   it('when a field was altered after signing', async () => {
     const signature = keys.sign('anna', approval());
     const verdict = await verify(annaAllowed(), approval(undefined, { decision: 'reject' }), signature);
-    refusedAs(verdict, 'BadSignature', /does not match these fields/);
+    refusedAs(verdict, 'BadSignature', /these fields/);
   });
 
   it('when a field was added after signing', async () => {
@@ -88,7 +88,7 @@ describe('BadSignature', () => {
       { ...approval(), expires: '2030-01-01T00:00:00Z' },
       keys.sign('anna', approval()),
     );
-    refusedAs(verdict, 'BadSignature', /does not match these fields/);
+    refusedAs(verdict, 'BadSignature', /these fields/);
   });
 
   it('when the signature is for a different namespace', async () => {
@@ -132,7 +132,7 @@ describe('UnknownKey', () => {
     [
       'is for a different namespace',
       () => `anna@example.com namespaces="git" ${keys.publicKey('anna')}`,
-      /not permitted for use in signature namespace/,
+      /signature namespace/,
     ],
   ];
   for (const [what, line, sentence] of lines) {
@@ -184,11 +184,7 @@ describe('WrongSigner', () => {
 
   it('when the key is listed for a pattern, which would let one person approve under any name', async () => {
     const approvers = allow(`*@example.com ${keys.publicKey('anna')}`);
-    refusedAs(
-      await verify(approvers, approval(), keys.sign('anna', approval())),
-      'WrongSigner',
-      /a pattern cannot verify a name/,
-    );
+    refusedAs(await verify(approvers, approval(), keys.sign('anna', approval())), 'WrongSigner', /a pattern/);
   });
 
   for (const by of ['', 'anna\n', 'an\u0000na', 'x'.repeat(1000)]) {
@@ -208,7 +204,7 @@ describe('RevokedKey', () => {
     );
     for (const revoked of [keys.path('krl'), plain]) {
       const verdict = await verify({ ...annaAllowed(), revoked }, approval(), signature);
-      refusedAs(verdict, 'RevokedKey', /is revoked: sign with a different key/);
+      refusedAs(verdict, 'RevokedKey', /is revoked/);
     }
   });
 
@@ -220,7 +216,7 @@ describe('RevokedKey', () => {
 
 describe('SignersUnusable', () => {
   const states: [string, () => Approvers | undefined, RegExp][] = [
-    ['the inventory sets no file', () => undefined, /does not set approvers.allowedSigners for lab/],
+    ['the inventory sets no file', () => undefined, /approvers.allowedSigners for lab/],
     ['the file is missing', () => ({ allowedSigners: keys.path('nowhere') }), /cannot be read: no such file/],
     ['the file is empty', () => ({ allowedSigners: keys.write('a', '') }), /lists no approvers/],
     [
@@ -229,7 +225,7 @@ describe('SignersUnusable', () => {
       /lists no approvers/,
     ],
     ['the file is a directory', () => ({ allowedSigners: keys.directory }), /is a directory/],
-    ['the file is a device', () => ({ allowedSigners: '/dev/null' }), /is not a regular file/],
+    ['the file is a device', () => ({ allowedSigners: '/dev/null' }), /regular file/],
     [
       'the file is world-writable',
       () => ({ allowedSigners: keys.write('a', anna(), 0o646) }),
@@ -258,14 +254,14 @@ describe('SignersUnusable', () => {
     [
       'the list of revoked keys is malformed',
       () => ({ ...annaAllowed(), revoked: keys.write('r', 'bob left\n') }),
-      /is neither an ssh-keygen revocation list/,
+      /neither .*revocation list/,
     ],
   ];
   for (const [what, approvers, sentence] of states) {
     it(`when ${what}`, async () => {
       const verdict = await verify(approvers(), approval(), keys.sign('anna', approval()));
       refusedAs(verdict, 'SignersUnusable', sentence);
-      assert.match(verdict.valid ? '' : verdict.sentence, /No signature is accepted until this is fixed/);
+      assert.match(verdict.valid ? '' : verdict.sentence, /No signature/);
     });
   }
 

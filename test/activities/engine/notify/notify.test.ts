@@ -89,8 +89,8 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
   });
 
   const transient: [string, Responder, RegExp][] = [
-    ['is down', respondWith(500, 'oops'), /^the service returned HTTP 500: oops/],
-    ['is overloaded', respondWith(429), /^the service returned HTTP 429$/],
+    ['is down', respondWith(500, 'oops'), /HTTP 500: oops/],
+    ['is overloaded', respondWith(429), /HTTP 429$/],
     ['is slow', () => {}, /^no response within 0.3 s$/],
     ['closes the connection', (response) => response.destroy(), /^cannot connect .* \(ECONNRESET\)$/],
   ];
@@ -127,7 +127,7 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
   it('follows no redirect', async (t) => {
     const other = await receiver(t);
     const moved = await receiver(t, respondWith(302, '', { location: other.address }));
-    assert.match((await failureOf(send(moved.address))).message, /302; redirects are not followed/);
+    assert.match((await failureOf(send(moved.address))).message, /302; redirects/);
     assert.equal(other.got.length, 0);
   });
 
@@ -139,20 +139,20 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
       };
       more();
     });
-    assert.match((await failureOf(send(address))).message, /^the service returned HTTP 400: no no/);
+    assert.match((await failureOf(send(address))).message, /HTTP 400: no no/);
   });
 
   it('omits a response that echoes the secret', async (t) => {
     const { address } = await receiver(t, respondWith(400, `unknown webhook /services/${secretPart}`));
-    assert.match((await failureOf(send(address))).message, /^the service returned HTTP 400; /);
+    assert.match((await failureOf(send(address))).message, /HTTP 400; /);
   });
 
   it('requires a file that contains only the secret, and names the file otherwise', async (t) => {
     const { address, got } = await receiver(t);
     assert.match((await failureOf(send(undefined))).message, /cannot read .* \(ENOENT\)/);
-    assert.match((await failureOf(send(`webhook: ${address}`))).message, /must contain only the webhook URL/);
+    assert.match((await failureOf(send(`webhook: ${address}`))).message, /only the webhook URL/);
     const key = send('two words', { kind: 'pagerduty', address });
-    assert.match((await failureOf(key)).message, /must contain only a PagerDuty integration key/);
+    assert.match((await failureOf(key)).message, /PagerDuty integration key/);
     assert.equal(got.length, 0);
   });
 

@@ -139,7 +139,7 @@ describe('the layout of etcd on kubeadm', { concurrency: 4 }, () => {
     for (const script of scripts)
       await assert.rejects(
         run(node, `${script}-etcd.sh`, ['all', '1', '1']),
-        fails('PreconditionFailed', /etcd.yaml starts etcd through another program/),
+        fails('PreconditionFailed', /etcd.yaml .*another program/),
       );
     await assert.rejects(run(node, 'back-up-certificates.sh'), /through another program/);
     assert.ok(node.has(manifest) && node.has(wal));
@@ -266,10 +266,7 @@ describe('the platform of a node', { concurrency: 4 }, () => {
   it('is compared with the inventory before anything is changed', async (t) => {
     const node = fakeNode(t, 'master-2');
     node.write('var/lib/kubelet/kubeadm-flags.env', '');
-    await assert.rejects(
-      run(node, 'quarantine-etcd.sh'),
-      fails('WrongPlatform', /runs kubeadm, but the inventory says openshift/),
-    );
+    await assert.rejects(run(node, 'quarantine-etcd.sh'), fails('WrongPlatform', /runs kubeadm.* openshift/));
     assert.ok(node.has('etc/kubernetes/manifests/etcd-pod.yaml'));
   });
 

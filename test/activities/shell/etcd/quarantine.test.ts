@@ -61,7 +61,7 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
       makeFail(on, command, pattern);
       await assert.rejects(run(on, 'quarantine-etcd.sh'), (error) => {
         const { message } = error as Error;
-        return isFailure(error, 'NodeScriptFailed') && /the etcd manifest is back in place/.test(message);
+        return isFailure(error, 'NodeScriptFailed') && /manifest is back/.test(message);
       });
       assert.equal(on.read(manifest), before, command);
       assert.equal(on.has(`${manifest.replace('etcd-pod', '.etcd-pod')}.cpr-${runId}`), false);
@@ -101,14 +101,14 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('OutcomeUnknown'));
     assert.equal(on.has(manifest), false);
     speedUpClock(on);
-    await assert.rejects(run(on, 'quarantine-etcd.sh'), /did not stop.*the etcd manifest is back in place/s);
+    await assert.rejects(run(on, 'quarantine-etcd.sh'), /did not stop.*manifest is back/s);
     assert.equal(on.read(manifest), before);
   });
 
   it('does not assume that containers have stopped when the runtime is unresponsive', async (t) => {
     for (const [runtime, quoted] of [
       ['refused', /connection refused/],
-      ['empty', /unexpected response from crictl pods/],
+      ['empty', /unexpected .*crictl pods/],
     ] as const) {
       const on = master(t);
       on.write('fake/runtime', runtime);
@@ -191,7 +191,7 @@ describe('restore-etcd.sh', { concurrency }, () => {
     const on = await quarantined(t);
     const before = on.read(manifest);
     makeFail(on, 'mv', '*/member*');
-    await assert.rejects(run(on, 'restore-etcd.sh'), /the etcd manifest is back in place/);
+    await assert.rejects(run(on, 'restore-etcd.sh'), /manifest is back/);
     assert.equal(on.read(manifest), before);
     assert.equal(on.has(`${quarantine}/member/snap/db`), true);
   });

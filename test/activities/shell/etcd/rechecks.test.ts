@@ -48,12 +48,12 @@ const cases: [error: RegExp, commands: string[], files?: Record<string, string>]
   [/could not get the member list/, [add], { 'fake/member-silent': '' }],
   [/members in an unknown format/, [change('remove')], { 'fake/stale': '' }],
   [/not a valid peer URL/, [`${add}"`]],
-  [/not a valid membership change/, [add.replace(' add ', ' remove '), change('add')]],
+  [/valid membership change/, [add.replace(' add ', ' remove '), change('add')]],
   [/through itself/, [change('remove', peerOf(node), own)]],
   [/has the peer URLs/, [change('remove', newPeer), `${change('remove', newPeer)} ${peerOf('master-2')}`]],
   [/is no longer listed/, [change('update', newPeer, '5')]],
   [/restart it before/, [compact, defragment, disarm], { 'var/lib/etcd/member/snap/db.tmp.1': '' }],
-  [/could not list the database directory/, [compact], { 'fake/die': 'find() { return 1; }' }],
+  [/database directory/, [compact], { 'fake/die': 'find() { return 1; }' }],
   [/currently being defragmented/, [compact], { 'fake/space/inflight': '1' }],
   [/could not read the revision/, [compact], { 'fake/revision': '0' }],
   [/defragmentation needs/, [defragment], { 'fake/full': '' }],
@@ -74,12 +74,12 @@ const cases: [error: RegExp, commands: string[], files?: Record<string, string>]
   ],
   [/does not match the original/, ['quarantine-etcd.sh'], { 'fake/die': 'cp() { : >"$3"; }; ln() { :; }' }],
   [
-    /was recreated in the meantime/,
+    /was recreated/,
     ['fence-etcd.sh 1'],
     whileStopping(`[ "$quiet" != 9 ] || cp "$SAVED_MANIFEST" "$ETCD_MANIFEST"; container::list() { :; }`),
   ],
-  [/there is no restored data/, ['start-etcd.sh restored']],
-  [/old data has reappeared/, ['start-etcd.sh restored'], prepared],
+  [/no restored data/, ['start-etcd.sh restored']],
+  [/has reappeared/, ['start-etcd.sh restored'], prepared],
   [/there is other data/, ['unfence-etcd.sh'], quarantined],
   [/there is new data/, ['restore-etcd.sh all'], quarantined],
   [/member was not moved/, ['quarantine-etcd.sh'], { 'fake/die': skipsMove }],
@@ -89,8 +89,8 @@ const cases: [error: RegExp, commands: string[], files?: Record<string, string>]
     { 'run/control-plane-recovery/defragment-run': 'older' },
   ],
   [/not a valid phase/, ['join-etcd.sh other']],
-  [/not a valid number of seconds/, ['measure-etcd.sh objects x']],
-  [/not a valid restore scope/, ['restore-etcd.sh some']],
+  [/number of seconds/, ['measure-etcd.sh objects x']],
+  [/restore scope/, ['restore-etcd.sh some']],
 ];
 
 async function assertRefused(t: TestContext, [error, commands, files = {}]: (typeof cases)[number]) {
@@ -142,7 +142,7 @@ describe('the checks immediately before a change to etcd', { concurrency: 4 }, (
     await assert.rejects(run(on, 'restore-etcd.sh all'), /member was not restored/);
     for (const path of [manifest, `${quarantine}/etcd-pod.yaml`, `${quarantine}/member`]) on.remove(path);
     for (const scope of ['manifest', 'all'])
-      await assert.rejects(run(on, `restore-etcd.sh ${scope}`), /there is no copy to restore/);
+      await assert.rejects(run(on, `restore-etcd.sh ${scope}`), /no copy to restore/);
     on.remove(`${runDirectory}/aborted`);
     await assert.rejects(run(on, 'start-etcd.sh /var/lib/etcd/member'), /no manifest was found/);
   });

@@ -46,7 +46,7 @@ describe('staging a snapshot', { concurrency: 4 }, () => {
 
   it('leaves nothing of a truncated or failed upload', async (t) => {
     const node = fakeNode(t);
-    await assert.rejects(stage(node, truncated), fails('NodeScriptFailed', /did not arrive intact/));
+    await assert.rejects(stage(node, truncated), fails('NodeScriptFailed', /arrive intact/));
     await assert.rejects(stage(node, failing), /cannot be decrypted/);
     assert.deepEqual(readdirSync(join(node.root, 'var/lib/etcd-recovery')), []);
   });

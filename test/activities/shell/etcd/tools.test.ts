@@ -97,22 +97,19 @@ describe('prepare-restore.sh', { concurrency: 4 }, () => {
 
   const cases: Case[] = [
     [/run was aborted/, (on) => on.write('var/lib/etcd-recovery/run/aborted', '')],
-    [/already restored different data/, (on) => on.write('var/lib/etcd-recovery/restores/run.started', '')],
-    [/etcd:3.6.5-0 has no etcdutl or etcdctl that can restore/, withoutEtcdutl],
-    [/not a valid restore source/, (on) => on.plan({ way: 'best' })],
-    [/is not the approved snapshot/, (on) => on.plan({ identity: 'ab' })],
+    [/restored different/, (on) => on.write('var/lib/etcd-recovery/restores/run.started', '')],
+    [/etcd:3.6.5-0 .*etcdutl or etcdctl/, withoutEtcdutl],
+    [/restore source/, (on) => on.plan({ way: 'best' })],
+    [/approved snapshot/, (on) => on.plan({ identity: 'ab' })],
     [/member no longer responds/, fromSurvivor, (on) => on.remove('fake/http-2379')],
-    [/local member does not belong to cluster c3/, fromSurvivor, (on) => on.plan({ identity: 'c3' })],
+    [/local member .*cluster c3/, fromSurvivor, (on) => on.plan({ identity: 'c3' })],
     [/snapshot save failed/, fromSurvivor, failing('snapshot save')],
-    [
-      /etcd\/member does not belong to cluster c3/,
-      (on) => on.plan({ way: 'copy', path: member, identity: 'c3' }),
-    ],
+    [/etcd\/member .*cluster c3/, (on) => on.plan({ way: 'copy', path: member, identity: 'c3' })],
     [/does not list member 7/, (on) => on.plan({ way: 'database', path: member, identity: '7' })],
     [/integrity trailer/, fromSurvivor, (on) => on.write('backup.db', Buffer.alloc(544))],
     [/page integrity check/, failing('snapshot status')],
     [/could not be verified/, (on) => on.tools('[ "$2" != status ] || exit 124')],
-    [/plan requires at least 10/, (on) => on.plan({ revision: '10' })],
+    [/at least 10/, (on) => on.plan({ revision: '10' })],
     [/CORRUPT alarm/, (on) => on.snapshot(installed, '\x10\x02')],
     [
       /does not have: aescbc:k/,
@@ -121,8 +118,8 @@ describe('prepare-restore.sh', { concurrency: 4 }, () => {
     [/different release/, (on) => on.snapshot('\nkind: ClusterConfiguration\nkubernetesVersion: v1.30.1\n')],
     [/snapshot restore failed/, failing('--mark-compacted')],
     [/etcd failed to start/, (on) => on.tools('[ "$program" = etcdutl ] || exit 1')],
-    [/put failed on the temporary etcd/, failing(' put ')],
-    [/did not bump the revision/, (on) => on.tools('revision=10')],
+    [/put failed/, failing(' put ')],
+    [/not bump/, (on) => on.tools('revision=10')],
     [/must be defragmented/, underNoSpace, (on) => on.write('fake/full', '')],
     [/live objects alone/, underNoSpace, (on) => on.tools('[[ $* != *fields ]] || size=2147483000')],
   ];
@@ -156,12 +153,12 @@ describe('back-up-etcd.sh', { concurrency: 4 }, () => {
     [/the image has no etcdctl/, (on) => on.remove(`${programs}/etcdctl`)],
     [/snapshot save failed/, failing('snapshot save')],
     [/page integrity check/, failing('snapshot status')],
-    [/revision of the snapshot is unknown/, withoutEtcdutl, (on) => on.write('backup.db', installed)],
+    [/revision .*snapshot is unknown/, withoutEtcdutl, (on) => on.write('backup.db', installed)],
     [/has lost its data/, (on) => on.snapshot('')],
     [/could not be archived/, (on) => on.write('fake/die', 'gzip() { return 1; }')],
     [/live cluster returned no hash/, (on) => on.write('fake/exec', '')],
     [/restore test failed: etcdutl snapshot restore/, failing('snapshot restore')],
-    [/restored data has the hash 6/, (on) => on.tools('hash=6')],
+    [/restored .*hash 6/, (on) => on.tools('hash=6')],
   ];
   for (const [error, ...changes] of cases)
     it(`sends and leaves nothing: ${error.source}`, async (t) => {

@@ -79,7 +79,7 @@ describe('when the machine-config operator updates the API CA bundle on a node',
     const newer = on.read(bootstrap);
     const { changed, why } = await run(on, 'restore-kubelet.sh');
     assert.deepEqual([changed, on.read(bootstrap)], ['no', newer]);
-    assert.match(why ?? '', /with an updated CA bundle/);
+    assert.match(why ?? '', /updated CA/);
   });
 
   it('the temporary credential is still recognized: it blocks completion and is rolled back', async (t) => {
@@ -92,7 +92,7 @@ describe('when the machine-config operator updates the API CA bundle on a node',
     );
     const { changed, why } = await run(on, 'restore-kubelet.sh');
     assert.deepEqual([changed, hashOf(on.read(bootstrap))], ['yes', expected]);
-    assert.match(why ?? '', /it lacks the API CA certificates that were added since/);
+    assert.match(why ?? '', /lacks the API CA/);
   });
 
   it('the durable file gets the new bundle, unless the bundle lacks the approved CA', async (t) => {

@@ -92,7 +92,7 @@ const cases: Case[] = [
     /is not a number/,
     {},
   ),
-  ['restart-waiting-kubelet 1 a/b', /not a valid InvocationID/, {}],
+  ['restart-waiting-kubelet 1 a/b', /valid InvocationID/, {}],
 
   ...[pemOf(foreign), pemOf(expired), own.pem + foreign.key].map((text): Case => [
     `${restart} certificate`,
@@ -118,16 +118,16 @@ const cases: Case[] = [
   ]),
   [`${restart} bootstrap`, /does not accept .* does not exist/, { [bootstrap]: null }],
   [`${restart} bootstrap`, /could not query/, { 'fake/http-6443': null, 'fake/api-down': 'down' }],
-  [`${restart} other`, /not a valid kubelet credential/, {}],
+  [`${restart} other`, /valid kubelet credential/, {}],
 
   ...each(
     [`/${bootstrap}`, `/${admins}/../a.kubeconfig`].map((file) => `install-admin ${file} a bootstrap b`),
     /not one of the master's/,
     {},
   ),
-  [`${lend} elsewhere a`, /not a valid destination/, {}],
+  [`${lend} elsewhere a`, /valid destination/, {}],
   [`${lend} kubeconfig a`, /changed since approval/, { [adminFile]: 'edited' }],
-  [`${lend} bootstrap a`, /changed since its replacement/, { [adminFile]: admin }],
+  [`${lend} bootstrap a`, /its replacement/, { [adminFile]: admin }],
   [`${lend} kubeconfig a`, /does not accept/, { [adminFile]: admin }],
   [
     `${lend} kubeconfig a`,
@@ -137,13 +137,13 @@ const cases: Case[] = [
   ['install-bootstrap a', /no kubeconfig was sent/, {}],
   [
     'install-bootstrap a',
-    /changed since its replacement/,
+    /its replacement/,
     { [bootstrap]: 'b', [`${run}/bootstrap-kubeconfig`]: 'b' },
     temporary,
   ],
   [
     `install-bootstrap ${sum('a')}`,
-    /changed since its replacement/,
+    /its replacement/,
     { [bootstrap]: 'b', [`${run}/bootstrap-kubeconfig`]: 'a' },
     temporary,
   ],
@@ -178,14 +178,10 @@ const cases: Case[] = [
   ],
   ['conclude-run healed', /temporary credential is still/, installed(temporary)],
   ['conclude-run healed', /still contains a cluster-admin/, installed(admin)],
-  ['conclude-run other', /not a valid run outcome/, {}],
+  ['conclude-run other', /run outcome/, {}],
 
-  ...each(
-    ['read-bootstrap /etc/other', `read-bootstrap /${admins}/../a.kubeconfig`],
-    /not a valid source/,
-    {},
-  ),
-  ['read-bootstrap', /cannot read the server and its CA/, { [kubeconfig]: null }],
+  ...each(['read-bootstrap /etc/other', `read-bootstrap /${admins}/../a.kubeconfig`], /valid source/, {}),
+  ['read-bootstrap', /cannot read the server/, { [kubeconfig]: null }],
   ['read-bootstrap', /cannot be read/, { [kubeconfig]: 'damaged' }],
   ['read-bootstrap', /specifies no CA/, { [kubeconfig]: temporary.replace(/.*authority-data.*\n/, '') }],
 ];

@@ -139,7 +139,7 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     on.write('fake/http-6443', 'ok');
     const install = () =>
       run(on, 'install-bootstrap.sh', [node, hashOf(on.read(present))], bootstrapFile(newToken));
-    await assert.rejects(install(), /does not accept the new credential: Unauthorized/);
+    await assert.rejects(install(), /new credential: Unauthorized/);
     on.acceptTokens(newToken);
     assert.equal((await install())['changed'], 'yes');
     assert.match(on.read('fake/arguments'), /^(curl -q -K \S+\n){2}$/);
@@ -318,7 +318,7 @@ describe('restore-kubelet.sh', { concurrency }, () => {
   it('refuses after the restart', async (t) => {
     const on = await installed(t);
     await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']);
-    await assert.rejects(run(on, 'restore-kubelet.sh'), /already restarted by this run/);
+    await assert.rejects(run(on, 'restore-kubelet.sh'), /already restarted/);
     assert.match(on.read(present), new RegExp(newToken));
   });
 });

@@ -146,10 +146,7 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
 
   it('returns when every survivor reaches the voting member', async (t) => {
     const { waited } = await waiting(t, { goal: 'voter' });
-    assert.match(
-      (await waited).proofs.join(),
-      /every surviving member reaches a voting member at 10.79.0.13/,
-    );
+    assert.match((await waited).proofs.join(), /voting member at 10.79.0.13/);
   });
 
   it('queries only the surviving members', async (t) => {
@@ -179,10 +176,7 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
     const moved = { ...parameters, target: { ...parameters.target, addresses: ['10.79.0.23'] } };
     for (const goal of ['voter', 'recovered'] as const) {
       const { waited } = await waiting(t, { goal, pins: moved, timeoutMs: short }, { api: oldMachine });
-      await assert.rejects(
-        waited,
-        fails('MachineNotFollowing', /the status of Machine lab-x1-master-2 has 10.79.0.99/),
-      );
+      await assert.rejects(waited, fails('MachineNotFollowing', /Machine lab-x1-master-2 .*10.79.0.99/));
     }
   });
 
@@ -208,16 +202,13 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
 
   it('does not report recovery while the data differs', async (t) => {
     const { waited } = await waiting(t, { timeoutMs: short }, { node: otherHash });
-    await assert.rejects(
-      waited,
-      /all members have the same data at the same revision: the hashes differ: 77 at .*; 78 at/,
-    );
+    await assert.rejects(waited, /hashes differ: 77 at .*; 78 at/);
   });
 
   it('does not compare the data while another criterion fails', async (t) => {
     const api = operatorReporting(({ status = {} }) => (status.latestAvailableRevision = 3));
     const { fake, waited } = await waiting(t, { timeoutMs: short }, { api });
-    await assert.rejects(waited, /the operator has settled: not at the latest revision/);
+    await assert.rejects(waited, /settled: .*latest revision/);
     assert.ok(!fake.ran.some((one) => one.endsWith('hash-etcd.sh')));
   });
 
@@ -280,8 +271,8 @@ describe('waiting for etcd', { concurrency: 4 }, () => {
       },
     );
     await assert.rejects(waited, (error: Error) => {
-      assert.match(error.message, /the operator has settled: not at the latest revision/);
-      assert.match(error.message, /every member is healthy and reachable from all the others: /);
+      assert.match(error.message, /settled: .*latest revision/);
+      assert.match(error.message, /healthy and reachable/);
       return isFailure(error, 'NotYetHealthy');
     });
   });

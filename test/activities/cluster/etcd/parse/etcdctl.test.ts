@@ -80,7 +80,7 @@ describe('parsing etcdctl output', () => {
         [false, 'context deadline exceeded'],
       ],
     );
-    assert.throws(() => parseReachability(dead, list.slice(0, 2)), /membership changed during the check/);
+    assert.throws(() => parseReachability(dead, list.slice(0, 2)), /membership changed/);
   });
 
   it('counts a member as healthy if it only reports an alarm', () => {

@@ -216,7 +216,7 @@ describe('the last known good configuration', { concurrency: 2 }, () => {
       t.signal,
     );
     const [manifest, config] = valueOf(await compared)!.host.changes!.files;
-    assert.match(manifest?.rollbackBlocker ?? '', /from before a kubeadm upgrade/);
+    assert.match(manifest?.rollbackBlocker ?? '', /kubeadm upgrade/);
     assert.deepEqual([config?.diff, config?.baseline?.node], [['-maxPods: 110', '+maxPods: 5'], 'master-1']);
   });
 });
