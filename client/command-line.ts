@@ -57,7 +57,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
   const connectWithNote = async () => {
     const opened = await connect();
     const { assumed, ignored = [] } = opened.place;
-    // Also with `-o json`: whoever configured a codec expects encryption.
+    // Warn even with `-o json`, because a user who configured a codec expects encryption.
     for (const sentence of ignored)
       io.err(`${wrapKeepingCode(`Warning: the Temporal setting ${sentence}.`)}\n`);
     if (assumed)

@@ -31,7 +31,10 @@ export interface Gateway {
   missingWorkers(clusters: readonly string[]): Promise<MissingWorkers>;
   /** The health checks of one cluster or of all, in a few calls regardless of fleet size. Needs no worker. */
   checks(cluster?: string): Promise<Map<string, ClusterChecks>>;
-  /** Of the latest `count` health checks, the scheduled ones that found no fault, by run ID. Needs no worker. */
+  /**
+   * Returns the scheduled checks that found no fault among the latest `count` health checks, by run ID. Needs
+   * no worker.
+   */
   healthyChecks(count: number): Promise<Map<string, HealthyCheck>>;
   /** The latest health check result; undefined if there is none within retention. Needs no worker. */
   latestCheckResult(checks: ClusterChecks): Promise<HealthCheckResult | undefined>;
@@ -54,7 +57,10 @@ export interface Gateway {
   openRuns(): Promise<RunSummary[]>;
   /** The retained recoveries that match, newest first. */
   runs(filter: RunFilter): Promise<RunSummary[]>;
-  /** The workflow IDs of all recoveries and pauses, up to a second late. Undefined if there are too many to list. */
+  /**
+   * The workflow IDs of all recoveries and pauses. The list can be up to a second out of date. Undefined if
+   * there are too many to list.
+   */
   retainedWorkflowIds(): Promise<Set<string> | undefined>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
@@ -90,7 +96,7 @@ export interface Gateway {
   close(): Promise<void>;
 }
 
-/** In a larger fleet, calls for each cluster take too long. */
+/** The largest fleet whose clusters are queried individually. For more clusters, that takes too long. */
 export const MAX_ASKED_ONE_BY_ONE = 50;
 
 export interface MissingWorkers {
@@ -252,6 +258,9 @@ export interface ScheduleView {
 }
 
 export interface AccessOptions extends WaitOptions {
-  /** More clusters on the same task queue. Their checks have `cluster`, and the worker may omit any of them. */
+  /**
+   * More clusters on the same task queue to check. Their results have the `cluster` field. The worker may
+   * omit any of these clusters.
+   */
   others?: string[];
 }

@@ -99,7 +99,7 @@ function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
   );
 }
 
-/** An inventory key may be written with more or fewer of its parents. */
+/** An inventory key matches even if it is written with more or fewer parent keys. */
 function isSameName(code: string, name: string): boolean {
   return `.${code}`.endsWith(`.${name}`) || (code.includes('.') && name.endsWith(`.${code}`));
 }
@@ -133,7 +133,10 @@ export function linkFrom(manual: readonly Topic[], page: string) {
   };
 }
 
-/** "`cpr recover` starts `cpr explain EtcdSpace`" would be wrong; "see `cpr explain EtcdSpace`" is not. */
+/**
+ * Returns whether the link is part of a sentence, where a command cannot replace it. "`cpr recover` starts
+ * `cpr explain EtcdSpace`" would be wrong, but "see `cpr explain EtcdSpace`" is correct.
+ */
 function isWithinSentence(before: string): boolean {
   return /[\w`;] $/.test(before) && !/\bsee $/i.test(before);
 }

@@ -12,7 +12,10 @@ interface Approval {
   quoted: string | undefined;
   /** The approver's name, if already known. */
   by?: string | undefined;
-  /** For a name that cpr discovered, which the user may not know. */
+  /**
+   * Shows the cluster name in the prompt. Set this if cpr discovered the name, because the user may not know
+   * it.
+   */
   showsName?: boolean;
 }
 
@@ -33,7 +36,8 @@ export async function confirmPlan(context: Context, approval: Approval): Promise
   if (risk === 'reversible') return requireAnswer(context, /^y(es)?$/i, `Approve this plan${as}? [y/N] `);
   const compare =
     risk === undefined ? 'Compare the digest with the digest of the plan that you reviewed.\n' : '';
-  const question = `${compare}To approve${as}, type the cluster name${approval.showsName ? ` (${cluster})` : ''}: `;
+  const nameHint = approval.showsName ? ` (${cluster})` : '';
+  const question = `${compare}To approve${as}, type the cluster name${nameHint}: `;
   await requireAnswer(context, cluster, question);
 }
 

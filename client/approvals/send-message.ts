@@ -19,7 +19,7 @@ import { buildStatement, printForPasting } from './statement.ts';
 /** A message from a user to a run: an approval response, or a command such as abort. */
 export interface Message<Sent> {
   intent: Intent;
-  /** Its field in `-o json`. */
+  /** The name of the field that contains the message in the `-o json` output. */
   name: string;
   /** Throws if the run is not waiting for this message. */
   check?: (state: RunState) => void;
@@ -83,7 +83,10 @@ export async function sendTo<Sent>(
   return true;
 }
 
-/** A pause delays steps and rollbacks, but not the end of a run. Best effort, because the message was accepted. */
+/**
+ * Returns the pause, if any, that delays the effect of the message. A pause delays steps and rollbacks, but
+ * not the end of a run. Errors are ignored, because the run has already accepted the message.
+ */
 async function pauseThatDelays(gateway: Gateway, { cluster }: RunRef, intent: Intent) {
   if (intent.kind === 'supersede' || (intent.kind === 'vote' && intent.decision !== 'approve'))
     return undefined;

@@ -48,7 +48,7 @@ export async function signCopied(
   printForPasting(context, { ...statement, signature: await sign(context, statement, key) });
 }
 
-/** As without `--from`, only an approval has a default. */
+/** Only an approval has a default reason. The same rule applies without `--from`. */
 function copiedReason({ reason = '', plan = '' }: Statement, isApproval: boolean): string {
   return isApproval && isBlank(reason) ? defaultReason(plan) : reason;
 }
@@ -103,7 +103,10 @@ async function readCopied({ io }: Context, from: string): Promise<string> {
   return decodeText(await buffer(process.stdin));
 }
 
-/** The page's JSON has a line for each field. Anything else is refused after its first line. */
+/**
+ * Returns whether to stop reading pasted input. The JSON from the run's page spans several lines. Input that
+ * does not start with `{` ends after its first line, so that it can be refused immediately.
+ */
 function isWhole(pasted: string): boolean {
   return !pasted.trimStart().startsWith('{') || pasted.trimEnd().endsWith('}');
 }

@@ -91,10 +91,11 @@ async function describeResumedRun(gateway: Gateway, cluster: string): Promise<st
   const run = await gateway.newestRun(cluster);
   if (run?.status !== 'RUNNING') return 'no run is open';
   const state = await gateway.state(run).catch(() => undefined);
-  const name = `${run.runbook}${state?.node === undefined ? '' : ` on ${state.node}`}`;
+  const name = state?.node === undefined ? run.runbook : `${run.runbook} on ${state.node}`;
   if (!state?.paused) return `${name} is open and was not paused`;
   const next = state.steps.find((step) => step.state === 'pending');
-  return `${name} continues${next ? ` with step ${next.id}` : ''}. Run \`cpr watch ${cluster}\` to follow it`;
+  const withStep = next ? ` with step ${next.id}` : '';
+  return `${name} continues${withStep}. Run \`cpr watch ${cluster}\` to follow it`;
 }
 
 interface PauseResult {

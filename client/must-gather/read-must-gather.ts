@@ -86,8 +86,9 @@ function requireOne(path: string, { collected, damage, unsupported }: Found): vo
     );
   if (!isEmpty(collected)) return;
   if (unsupported) throw unsupportedError(path, unsupported);
+  const firstDamage = damage[0] === undefined ? '' : ` (${damage[0]})`;
   throw mustGatherError(
-    `No must-gather found in ${path}${damage[0] === undefined ? '' : ` (${damage[0]})`}.`,
+    `No must-gather found in ${path}${firstDamage}.`,
     'A must-gather has directories such as cluster-scoped-resources and namespaces. Create one with `oc adm must-gather`.',
   );
 }
@@ -115,8 +116,9 @@ interface Found {
 }
 
 /**
- * Collects the outermost must-gather. Inner archives are opened only if there is none around or beside them, because
- * they are then usually a copy of it or an earlier state of the cluster. That takes one pass per level of nesting.
+ * Collects the outermost must-gather. An inner archive is opened only if no must-gather was found outside it,
+ * because otherwise it is usually a copy or an earlier state of the cluster. Each level of nesting takes one
+ * pass.
  */
 async function findMustGather(
   path: string,

@@ -17,10 +17,12 @@ export function clusterList(): (visit: Visit) => Promise<Answer> {
     const visible = await visibleClusters(visit);
     const { query } = visit.request;
     const name = query.get('q') ?? '';
-    // This was a cluster's address in earlier releases. A search also has `show`.
+    // In earlier releases, `/?q=NAME` was the address of a cluster's page. A search also has the `show`
+    // parameter.
     if (query.size === 1 && visible.has(name))
       return { status: 303, headers: { location: approvalLink('', { cluster: name }) } };
-    // The reading of a large fleet can be a minute old, which is too late for a worker that has stopped.
+    // Check the workers separately, because the data for a large fleet can be a minute old and miss a stopped
+    // worker.
     const [{ clusters, missing, at }, { workflows }] = await Promise.all([
       fleet(visit),
       visit.connect().then((gateway) => gateway.missingWorkers([])),
@@ -29,7 +31,8 @@ export function clusterList(): (visit: Visit) => Promise<Answer> {
       .filter(({ cluster }) => visible.has(cluster))
       .map((status) => rowOf(workflows ? { ...status, noWorker: true } : status, visit.now()))
       .sort(byUrgency);
-    // The reasons can name hosts, and clusters that the visitor may not see.
+    // Do not show why data is missing, because the reasons can name hosts, or clusters that the visitor may
+    // not see.
     return clustersView({ rows, isIncomplete: missing.length > 0, at }, query);
   };
 }
@@ -39,11 +42,14 @@ export async function showCluster(visit: Visit, cluster: string): Promise<Answer
   return clusterView(await readCluster(visit, cluster), visit.now());
 }
 
-/** The caller must have admitted the visitor. `silent`: the open run, if its query has already timed out. */
+/**
+ * The caller must call `admit` first. `unresponsiveRun` is the open run if its query has already timed out,
+ * so that it is not queried again.
+ */
 export async function readCluster(
   visit: Visit,
   cluster: string,
-  silent?: RunSummary,
+  unresponsiveRun?: RunSummary,
 ): Promise<ClusterDetails> {
   const gateway = await visit.connect();
   const [check, brake, newest, runs, workers] = await Promise.all([
@@ -54,7 +60,7 @@ export async function readCluster(
     gateway.recentRuns(cluster).catch(() => undefined),
     gateway.missingWorkers([cluster]),
   ]);
-  const run = silent ? { run: silent } : await readRun(gateway, newest, workers);
+  const run = unresponsiveRun ? { run: unresponsiveRun } : await readRun(gateway, newest, workers);
   const row = rowOf(
     { cluster, brake, ...check, ...run, ...(workers.clusters.length > 0 && { noWorker: true }) },
     visit.now(),
@@ -62,7 +68,10 @@ export async function readCluster(
   return { row, runs, isIncomplete: !check || !runs };
 }
 
-/** The caller must have admitted the visitor, which also limits the readings to the inventory's clusters. */
+/**
+ * Returns a reader that caches each cluster's latest check. The caller must call `admit` first, which also
+ * limits the cache to the clusters in the inventory.
+ */
 export function latestChecks(): Visit['latestCheck'] {
   const readings = new Map<string, (visit: Visit) => Promise<LatestCheck>>();
   return (visit, cluster) => {

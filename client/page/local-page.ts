@@ -32,7 +32,8 @@ export async function startLocalPage(options: LocalPageOptions): Promise<LocalPa
   let gateway: Promise<Gateway> | undefined;
   let server: Awaited<typeof temporal> | undefined;
   void temporal.then((started) => (server = started));
-  // Waiting for a server that fails to start would keep the page from stopping.
+  // Fail instead of waiting. If the server never starts, a waiting request would keep the page from shutting
+  // down.
   const open = async () => {
     if (!server) throw failure('TemporalUnreachable', { what: 'The dev server is still starting.' });
     return openGateway({ address: server.address, env: { ...env, CPR_WEB_UI: server.uiUrl } });

@@ -72,7 +72,7 @@ export function approvalPage(options: PageOptions, log: Logger): Api {
       const visit: Visit = { ...options, request, connect, sessions, access, session, latestCheck };
       const response = await route(routes, visit).catch((error: unknown) => refuse(visit, error));
       const caller = visit.user === undefined ? {} : { caller: `${visit.user} (${request.caller})` };
-      // An open page asks again every few seconds.
+      // Do not log successful reads, because an open page polls every few seconds.
       const isRoutine = request.method !== 'POST' && response.status < 400;
       const headers = { ...securityHeaders, ...response.headers };
       return { ...response, headers, log: { ...response.log, ...caller, isRepeated: isRoutine } };
@@ -103,7 +103,10 @@ const titles: Record<number, string> = {
   503: 'Not available right now',
 };
 
-/** A document for a person who followed a link, and plain text for the script. */
+/**
+ * Returns the error as an HTML document for a link that a user followed, or as plain text for the page's
+ * script.
+ */
 function refuse(visit: Visit, error: unknown): ApiResponse {
   const { status, sentence, because } = explain(error);
   const log = { refused: sentence, ...ifDefined({ because }) };
@@ -122,7 +125,10 @@ function explain(error: unknown): { status: number; sentence: string; because?: 
     : { status: statusOf[problem], sentence, because };
 }
 
-/** A sign-in reads every allowed-signers file and tries every passkey, for a caller who is not yet known. */
+/**
+ * Limits sign-in attempts, because each one reads every allowed-signers file and tries every passkey for an
+ * unauthenticated caller.
+ */
 function rateLimited(handler: Handler): Handler {
   const take = tokenBuckets({ burst: 40, perSecond: 2 });
   return (visit) => {

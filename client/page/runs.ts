@@ -31,15 +31,15 @@ const decisionBody = z.strictObject({
   /** Identifies the plan or the failure that the page showed. */
   nonce: text,
   reason: text,
-  /** As typed. */
+  /** The cluster name that the user typed to confirm the plan. */
   cluster: text,
-  /** Ignored after a sign-in. */
+  /** The name that the user entered. It is ignored if the user is signed in. */
   by: text,
   issued: z.iso.datetime().optional(),
   assertion: assertionSchema.optional(),
 });
 
-/** The caller must have admitted the visitor. A link from before a reset leads to the run that continues it. */
+/** The caller must call `admit` first. If the workflow was reset, this finds the run that continues it. */
 async function findRun(
   { connect }: Visit,
   cluster: string,
@@ -102,8 +102,9 @@ export async function downloadReport(visit: Visit, cluster: string, runId: strin
 type Decision = z.infer<typeof decisionBody>;
 
 /**
- * Sends the same statement as `cpr approve`, `resolve` or `abort`. If it must be signed, the first request gets the
- * challenge, and the second brings the assertion. The server only encodes it: the cluster's worker verifies it.
+ * Sends the same statement as `cpr approve`, `resolve` or `abort`. A signed statement takes two requests: the
+ * first gets the challenge, and the second sends the assertion. This server only encodes the signature. The
+ * cluster's worker verifies it.
  */
 export async function decide(visit: Visit, cluster: string, runId: string): Promise<ApiResponse> {
   const { name, isSignedIn, mayDecide } = await admit(visit, cluster);
@@ -158,7 +159,10 @@ function requireFields(state: RunState, { choice, cluster, by, reason }: Decisio
   if (isBlank(reason)) throw new Refusal(400, 'Enter a reason. It is recorded in the report.');
 }
 
-/** The run checks this again. But Temporal answers a repeated update with its first result, which looks like success. */
+/**
+ * The run also validates the statement. This check is still needed, because Temporal answers a repeated
+ * update with its first result, which would look like success.
+ */
 function requireValid(state: RunState, { kind }: Intent, statement: Statement, now: number): void {
   const at = new Date(now).toISOString();
   const validate = kind === 'resolveStep' ? validateResolve : validateAbort;

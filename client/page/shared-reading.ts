@@ -1,9 +1,15 @@
 import type { Visit } from './visit.ts';
 
-/** Reading takes at most a tenth of the time, however many people are looking. */
+/**
+ * A result is reused for ten times as long as it took to read, which limits the load regardless of the number
+ * of visitors.
+ */
 const REUSE_FACTOR = 10;
 const MAX_REUSE_MS = 60_000;
-/** For this long after it is due, a slow reading is still shown while the next is under way. */
+/**
+ * After the result of a slow read expires, it is still shown for this long while the next read is in
+ * progress.
+ */
 const GRACE_MS = 30_000;
 
 /** Shares the result of `read` between all visitors. `at`: when it was read, in epoch milliseconds. */

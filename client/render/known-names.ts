@@ -4,7 +4,8 @@ import { didYouMean, listKnown } from '../../domain/did-you-mean.ts';
 export function knownNames(what: string, input: string, known: readonly string[]): string {
   const completions = known.filter((name) => name.startsWith(input));
   const suggestion = completions.length === 1 ? completions[0] : didYouMean(input, known);
-  return `${listKnown(what, input, known)}${suggestion ? ` Did you mean ${suggestion}?` : ''}`;
+  const list = listKnown(what, input, known);
+  return suggestion ? `${list} Did you mean ${suggestion}?` : list;
 }
 
 /** The names that contain the input, or else the closest match for a typo. */

@@ -67,7 +67,8 @@ export function quorumFigure({ quorum, masters }: Overview = { masters: [] }): F
   if (!quorum) return unknownFigure(name, masters[0]?.states?.etcd === 'none' ? 'etcd is external' : '');
   const { voters, healthy, unknown = 0 } = quorum;
   const margin = toleranceOf(voters, healthy);
-  const count = `${healthy} of ${voters} healthy${unknown > 0 ? `, ${unknown} unknown` : ''}`;
+  const unknownCount = unknown > 0 ? `, ${unknown} unknown` : '';
+  const count = `${healthy} of ${voters} healthy${unknownCount}`;
   const needed = `${count}, ${quorumOf(voters)} needed`;
   if (margin + unknown < 0) return { name, value: 'Lost', detail: needed, tone: 'critical' };
   if (margin < 0) return unknownFigure(name, needed);
@@ -87,7 +88,7 @@ function leaderOf(masters: MasterOverview[]): string {
   return masters.find(({ leader }) => leader)?.name ?? 'unknown';
 }
 
-/** The diagnosis has the thresholds, so a figure takes its color from the findings. */
+/** A figure takes its color from the findings, so that the thresholds are defined only in the diagnosis. */
 export function toneFrom({ findings }: Checked, codes: RegExp): HealthTone {
   return severityOf({ findings: findings.filter(({ code }) => codes.test(code)) });
 }
@@ -103,7 +104,7 @@ export function databaseFigure(check: Checked): Figure {
   return { name, value, detail, tone: found, usage };
 }
 
-/** As of the check, because the certificate may have been rotated since. */
+/** Shows the validity at the time of the check, because the certificate may have been rotated since then. */
 export function certificateFigure(check: Checked): Figure {
   const [name, certificate] = ['Certificates', check.overview?.certificate];
   if (!certificate) return unknownFigure(name);
@@ -148,7 +149,7 @@ export function renderGrid({ overview }: Checked, { style, wide }: View): string
     .join('\n');
 }
 
-/** Drops the domain before it cuts a name. */
+/** Shortens the names to fit. Removes the domain first, and truncates only if that is not enough. */
 function fitNames(names: string[], room: number): string[] {
   if (names.every(({ length }) => length <= room)) return names;
   const hosts = names.map((name) => name.replace(/\..*/, ''));
@@ -163,6 +164,6 @@ export function renderFigures(check: Checked, { style }: View): string[] {
     { ...certificateFigure(check), name: 'Certs' },
   ];
   return figures.map(({ name, value, detail }) =>
-    labeled(name, `${value}${detail && ` (${detail})`}.`, style),
+    labeled(name, detail ? `${value} (${detail}).` : `${value}.`, style),
   );
 }

@@ -21,7 +21,8 @@ export function timeOfDay(iso: string | Date, now: number): string {
 function localTime(at: Date, now: number, to: 'minute' | 'second'): string {
   const time = [at.getHours(), at.getMinutes(), ...(to === 'second' ? [at.getSeconds()] : [])].map(twoDigits);
   const day = dayOf(at);
-  return `${day === dayOf(new Date(now)) ? '' : `${day} `}${time.join(':')}`;
+  const date = day === dayOf(new Date(now)) ? '' : `${day} `;
+  return `${date}${time.join(':')}`;
 }
 
 function dayOf(at: Date): string {

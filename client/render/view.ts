@@ -11,7 +11,7 @@ export interface View {
   style: Style;
   /** The run's page in the Web UI, if its URL is known. */
   page?: string | undefined;
-  /** `cpr report` cannot reach this run. */
+  /** Omits the `cpr report` hint, because `cpr report` cannot find this run. */
   hidesReport?: boolean;
   /** The command continues with the repair, so a diagnosis need not say how to start it. */
   isRepairNext?: boolean;

@@ -26,7 +26,9 @@ export interface LockRequest {
 export interface HeldLock extends AsyncDisposable {
   /** Throws unless this rescue still has the lock. */
   confirm(): Promise<void>;
-  /** Like `confirm`, but always tells the masters, who must learn that a repair has begun. */
+  /**
+   * Like `confirm`, but always updates the lock on the masters, so that it records that a repair has begun.
+   */
   renew(): Promise<void>;
   /** Aborts when the lock was taken over, such as after a laptop slept. */
   lost: AbortSignal;
@@ -56,7 +58,8 @@ export async function holdLock(
     await state.update({ lockId: randomUUID(), planned: undefined, isRepairing: false });
     return holdLock(cluster, state, request);
   }
-  // Checked on all masters first, so that a holder that reaches only some of them is not taken over on the others.
+  // Check all masters before taking over. Otherwise, an active holder that reaches only some masters would
+  // lose its lock on the others.
   if (found && (!request.takeOver || found.ageMs < STALE_MS)) throw heldByOther(found);
   if (record.isRepairing && !request.isDecided) requireUninterruptedLock(readings);
   const conflict = await lock.acquire(found ? 'take-over' : 'acquire').catch(unavailable);

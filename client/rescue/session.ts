@@ -17,7 +17,7 @@ import { labelOf } from './ssh/routes.ts';
 
 export interface RescueSession extends Session {
   credential(): Promise<{ login: Login; credential: Credential }>;
-  /** The nodes whose last script ran. */
+  /** The nodes that were reachable for their most recent script. */
   responding(): string[];
   /** Runs before each script of an approved plan, and throws to prevent it. */
   beforeChange?: () => Promise<void>;
@@ -29,10 +29,16 @@ export type DiscoveredCluster = ClusterConnection & { session: RescueSession };
 
 type NamedNode = { name: string; address: string };
 
-/** A diagnosis should not wait again for a master that has just timed out. */
+/**
+ * How long a master counts as unreachable after discovery, so that the diagnosis does not wait for the same
+ * timeout again.
+ */
 const UNREACHABLE_MS = 5000;
 
-/** Until the first change, an outdated credential is not read again for this long. */
+/**
+ * How long after discovery an outdated credential is used without reading it again. The first change ends
+ * this period.
+ */
 const CREDENTIAL_MS = 20_000;
 
 /** The inventory entry of a discovered cluster. It has no approval mode, so nothing can be changed yet. */
@@ -61,7 +67,10 @@ export function clusterNameOf({ reached, masters }: Discovery): string {
   return Object.hasOwn(masters, name) ? `${name}-cluster` : name;
 }
 
-/** False if it has expired, or if its server is at an etcd member's address that none of the machines has. */
+/**
+ * Returns false if the credential has expired, or if its server address is an etcd peer address that no
+ * machine has anymore.
+ */
 function isCurrent({ expiresAt, server }: Credential, machines: Machine[]): boolean {
   const isIn = (list: 'possiblePeers' | 'addresses') =>
     machines.some((one) => one[list].includes(hostOf(server)));
@@ -80,14 +89,14 @@ function createSession(
     attempts.set(name, { until: performance.now() + UNREACHABLE_MS, result: Promise.resolve(error) });
   const responding = () => [...machines.values()].filter(({ name }) => !lost.has(name));
 
-  /** Nobody can be prompted during an activity. */
+  /** Connects without a terminal, because an activity cannot prompt the user. */
   const connect = (node: NamedNode, needsReason = false): Promise<Machine | Unreachable> =>
     reachNode(first, node, { signal, sudo, needsReason }).catch((error: unknown) => ({
       why: describeLoginFailure(error),
       reason: reasonOf(error),
     }));
 
-  /** For a worker node, or a master that returns. */
+  /** Connects to a node that discovery did not reach: a worker node, or a master that has come back. */
   async function reach(node: NamedNode, needsReason = false): Promise<Machine | Unreachable> {
     const result = await sharedAttempt(node);
     const isUnclear = 'reason' in result && result.reason === 'ConnectionUnclear';
@@ -118,7 +127,8 @@ function createSession(
         rereadAt = 0;
       }
       const { sshHost } = cluster.masters[node] ?? {};
-      // Until it has replaced the old master, it must not be taken for that.
+      // Keep the new machine out of `machines` until it has replaced the old master, so that the two are not
+      // confused.
       if (sshHost !== undefined) return (await reachNew(sshHost)).login.send(script, limits);
       const machine = machines.get(node) ?? (await reach(masterOf(cluster, node), limits.needsReason));
       if ('reason' in machine) return { code: 255, stdout: '', stderr: machine.why, reason: machine.reason };
@@ -128,7 +138,7 @@ function createSession(
       else lost.delete(node);
       return result;
     };
-  // Discovery has parsed the manifests under this name.
+  // Use the same label as discovery, which has already parsed the manifests under that name.
   const labelOfNode = (node: string) => labelOf(machines.get(node)?.login.route ?? { host: node });
 
   const session: RescueSession = {

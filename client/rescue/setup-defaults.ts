@@ -9,7 +9,8 @@ import { listRescues, type RescueRecord } from './state.ts';
 export async function sshSettingsOf(route: Route): Promise<RescueRecord['ssh']> {
   if (route.host === undefined) return {};
   const { user = [], identityfile = [], proxyjump = [] } = await settingsOf(route);
-  // Several files are ssh's defaults, or a choice that only ssh can make.
+  // Several identity files are either ssh's defaults or alternatives that only ssh can choose from, so none
+  // is saved.
   const identity = route.identity?.[0] ?? (identityfile.length === 1 ? identityfile[0] : undefined);
   const hops = (proxyjump[0]?.split(',') ?? []).map(async (hop) => {
     const hopRoute = parseDestination(hop.replace(/^(ssh:\/\/)?/, 'ssh://'), { sshConfig: route.sshConfig });
@@ -30,7 +31,7 @@ export async function rescuedWith(
   bundle: string,
 ): Promise<RescueRecord['ssh'] | undefined> {
   const authorities = authoritiesIn(bundle);
-  // They are only defaults, so setup does not depend on reading them.
+  // Ignore errors, because these settings are only defaults for setup.
   const rescues = await listRescues(env).catch(() => []);
   const [only, another] = rescues.filter(({ record }) => sharesAuthority(record, { authorities }));
   return another ? undefined : only?.record.ssh;

@@ -10,23 +10,29 @@ import type { Discovery } from './discovery/discover.ts';
 import { type Machine, sharesAuthority } from './discovery/machine.ts';
 import { RescueError } from './error.ts';
 
-/** What is remembered about a cluster, beside Temporal's database. It has no credential. */
+/**
+ * The state that a rescue saves for a cluster, in addition to Temporal's database. It contains no
+ * credentials.
+ */
 const recordSchema = z.object({
   format: z.literal(1),
   name: z.string(),
   authorities: z.array(z.string()),
   machines: z.array(z.string()),
   masters: z.array(z.object({ name: z.string(), address: z.string() })),
-  /** The last replacement, until the cluster is healthy. If it has not joined, neither the API nor etcd lists it. */
+  /**
+   * The most recent replacement master, kept until the cluster is healthy. Before it joins, neither the API
+   * nor etcd lists it.
+   */
   newMaster: z.string().optional(),
   /** The defaults for `cpr setup`. */
   ssh: z.object({ user: z.string(), identity: z.string(), jump: z.string() }).partial(),
   lockId: z.uuid(),
-  /** The last run that was started, and what for. A plan's digest is valid only within its run. */
+  /** The last run that was started, and its request. A plan's digest is valid only within its run. */
   planned: z.object({ runId: z.string(), request: z.string() }).optional(),
   /** The Temporal run IDs of the recoveries that were approved here. Only they and their watchdogs make changes. */
   approved: z.array(z.string()),
-  /** The last of them has neither ended nor been abandoned. */
+  /** The last approved run has neither ended nor been abandoned. */
   isRepairing: z.boolean(),
   /** A watchdog has work left. */
   isWatching: z.boolean(),
@@ -89,13 +95,16 @@ export async function listRescues(
   return rescues;
 }
 
-/** The CA alone would also match a clone, and the machine alone a cluster that was reinstalled. */
+/**
+ * Requires both the machine ID and the CA to match. The CA alone would also match a clone, and the machine ID
+ * alone would match a reinstalled cluster.
+ */
 function belongsTo(record: RescueRecord, machine: Machine): boolean {
   const isCaUnknown = record.authorities.length === 0 || machine.authorities.length === 0;
   return record.machines.includes(machine.id) && (isCaUnknown || sharesAuthority(record, machine));
 }
 
-/** Any of its masters finds a cluster's state. */
+/** Finds the saved state of the cluster that any of these machines belongs to. */
 export async function findRescue(
   env: NodeJS.ProcessEnv,
   machines: Machine[],
@@ -114,7 +123,8 @@ export async function openState(
   const machines = reached.map(({ id }) => id).toSorted();
   const authorities = [...new Set(reached.flatMap((machine) => machine.authorities))].toSorted();
   const suffix = hash('sha256', [...machines, ...authorities].join()).slice(0, 8);
-  // If a skipped record belongs to this cluster after all, the lock on the masters shows its unfinished repair.
+  // It is safe to skip other damaged records. If one does belong to this cluster, the lock on the masters
+  // still shows its unfinished repair.
   const found = await findRescue(env, reached, (damaged, error) => {
     if (damaged.endsWith(`-${suffix}`)) throw error;
     warnings.push(`${messageOf(error)} It seems to belong to another cluster, and is ignored.`);

@@ -24,7 +24,7 @@ export interface WorkerRequest {
   state: RescueState;
   lock: HeldLock;
   approver: string;
-  /** Replaces the waits that show that an etcd fault is not transient. */
+  /** Overrides how long the runbooks wait to confirm that an etcd fault is not transient. */
   confirmationWaitMs?: number | undefined;
   /** Also keeps the watchdogs of earlier repairs from making changes. */
   isDryRun: boolean;
@@ -87,7 +87,10 @@ async function entryFor(
   };
 }
 
-/** Temporal's word that a run is approved is not enough, because the server has no authentication. */
+/**
+ * Checks each change against the locally recorded approvals. The run's state in Temporal cannot be trusted,
+ * because the embedded server has no authentication.
+ */
 export function guardChanges({
   state,
   lock,
@@ -96,7 +99,7 @@ export function guardChanges({
 }: Omit<WorkerRequest, 'cluster' | 'approver' | 'progress'>): ChangeGuard['beforeChange'] {
   return async (cluster) => {
     const { info, cancelled } = Context.current();
-    // When the worker stops, it returns the attempt to Temporal.
+    // Wait until the worker stops and cancels this attempt, which returns the attempt to Temporal.
     if (signal.aborted || isDryRun) await cancelled;
     if (!isApprovedRepair(state.record, info) && !isOwnGuard(state.record, info, cluster))
       throw failure('PreconditionFailed', 'this run was not approved in this rescue');
@@ -110,7 +113,10 @@ function isApprovedRepair({ approved, isRepairing }: RescueRecord, { workflowExe
 
 const oldMemberGuardActivities: readonly (keyof Activities)[] = ['fenceOldMember', 'admitNext'];
 
-/** Anyone can choose this workflow ID, so it permits only what OldMemberGuard does, and only while one may be open. */
+/**
+ * Anyone can start a workflow with this ID, so this permits only the activities of OldMemberGuard, and only
+ * while one may be open.
+ */
 function isOwnGuard({ approved, isWatching }: RescueRecord, info: Info, cluster: string): boolean {
   return (
     isWatching &&

@@ -18,8 +18,9 @@ export interface ChosenRecovery extends Pick<RecoveryRequest, 'unrepairable'> {
 }
 
 /**
- * Chooses the run to start. There is one even if no runbook applies, because its refusal is the record that scripts, the
- * HTTP API and notifications use. Throws if the diagnosis failed: a guess would give advice for the wrong fault.
+ * Chooses the runbook to start. A run starts even if no runbook applies, because scripts, the HTTP API and
+ * notifications rely on its recorded refusal. Throws if the diagnosis failed, because a guess could give
+ * advice for the wrong fault.
  */
 export async function chooseRecovery(
   diagnosis: Promise<HealthCheckResult>,
@@ -50,7 +51,10 @@ function withoutRunbook(diagnosis: HealthCheckResult, node: string | undefined):
   };
 }
 
-/** A runbook that can tell more about the cause: it waits until the fault is certain, or explains why it refuses. */
+/**
+ * Returns a runbook that can provide more information about the cause: it either waits until the fault is
+ * confirmed, or explains why it refuses.
+ */
 export function relatedRunbook(diagnosis: HealthCheckResult, node: string | undefined): string | undefined {
   const findings = findingsOn(diagnosis.findings, node);
   // The last match has the widest scope: quorum loss explains more than a failed member does.

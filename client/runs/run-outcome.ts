@@ -7,7 +7,7 @@ export function runExitCode(state: RunState): ExitCode {
 }
 
 export function waitsForPerson({ phase, paused }: RunState): boolean {
-  // An assumed pause clears by itself.
+  // A pause that is assumed because its state is unreadable clears without user action.
   return phase === 'waiting-for-approval' || phase === 'blocked' || (paused !== undefined && !paused.assumed);
 }
 

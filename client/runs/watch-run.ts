@@ -143,7 +143,7 @@ async function* follow(
     if (!polled) return;
     yield { ...polled, noWorker };
     if ('state' in polled && polled.state.outcome) return;
-    // Any worker answers the query, but the run also needs one for its cluster.
+    // Any worker can answer the query, so check separately that a worker serves the run's cluster.
     if ('trouble' in polled) noWorker = undefined;
     else if (noWorker !== undefined || count % POLLS_PER_WORKER_CHECK === 0) {
       const missing = await untilAborted(gateway.missingWorkers([run.cluster]), signal);

@@ -10,7 +10,7 @@ import type { ObjectChange } from './cluster/objects.ts';
 export const reuseAdvice =
   'To continue earlier backups, pass their key file or public key with --backup-key, and any bucket with --backup-bucket.';
 
-/** A storage that cannot be read may have backups. */
+/** Storage that cannot be read counts as evidence, because it may contain backups. */
 export async function signInStorage(
   locations: Location[],
   cluster: string,
@@ -20,8 +20,9 @@ export async function signInStorage(
     try {
       using found = await openCopies(location, cluster, signal);
       const [newest] = found.copies;
-      if (newest)
-        return `${found.where} has a copy${newest.fault ? '' : ` for the key ${shownRecipient(newest.record.recipient)}`}`;
+      if (!newest) continue;
+      const forKey = newest.fault ? '' : ` for the key ${shownRecipient(newest.record.recipient)}`;
+      return `${found.where} has a copy${forKey}`;
     } catch (error) {
       signal.throwIfAborted();
       return `the storage could not be checked (${(error as Error).message})`;

@@ -97,8 +97,9 @@ async function planKey(
       backupKey && `${resolve(backupKey)} does not exist`,
     );
   const { text, recipient } = await createIdentity();
-  // A later key has its own name, so that nobody saves it over the first.
-  const file = resolve(backupKey ?? `${cluster}${newBackupKey ? `-${recipient.slice(-8)}` : ''}.age-key`);
+  // An additional key gets a unique file name, so that nobody overwrites the first key with it.
+  const suffix = newBackupKey ? `-${recipient.slice(-8)}` : '';
+  const file = resolve(backupKey ?? `${cluster}${suffix}.age-key`);
   const create = () =>
     writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch((error: Error) => {
       throw setupFailed(`Cannot create the key: ${error.message}`, 'Name another file with --backup-key.');

@@ -67,11 +67,10 @@ async function removeEntry({ inventory, kubeconfig }: ClusterPaths, cluster: str
 async function removeFiles({ knownHosts, sshConfig, kubeconfig }: ClusterPaths): Promise<Step[]> {
   const ssh = await readIfExists(sshConfig);
   const isOurSsh = ssh !== undefined && isOwnSshConfig(ssh.toString('utf8'));
-  const files = [
-    ...(isOurSsh && (await readIfExists(knownHosts)) ? [knownHosts] : []),
-    ...(isOurSsh ? [sshConfig] : []),
-    ...((await isCreatedBySetup(kubeconfig)) ? [kubeconfig] : []),
-  ];
+  const files: string[] = [];
+  if (isOurSsh && (await readIfExists(knownHosts))) files.push(knownHosts);
+  if (isOurSsh) files.push(sshConfig);
+  if (await isCreatedBySetup(kubeconfig)) files.push(kubeconfig);
   return files.map((what) => ({
     where: 'host',
     what,

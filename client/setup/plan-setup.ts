@@ -113,7 +113,10 @@ function keepsSsh(written: RealCluster | undefined, own: string, { identity, jum
   return config !== undefined && config !== own && identity === undefined && jump === undefined;
 }
 
-/** An entry without the key means OpenShift, and stays readable by earlier releases. */
+/**
+ * Omits an unchanged platform. An entry without this key means OpenShift, and earlier releases can still read
+ * it.
+ */
 function platformIn(platform: PlatformName, written: RealCluster | undefined): Pick<Entry, 'platform'> {
   return platform === platformOf(written ?? {}).name ? {} : { platform };
 }

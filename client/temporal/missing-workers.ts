@@ -7,10 +7,16 @@ import type { Session } from './connection/connect.ts';
 import { RESPONSE_TIMEOUT_MS, withinDeadline } from './runs/messaging.ts';
 import { CONCURRENT_CALLS, type QueueType, sharedQueues } from './workers.ts';
 
-/** An idle worker takes a task at once, and a busy one keeps polling. */
+/**
+ * How long a task must wait before its queue counts as stalled. An idle worker takes a task immediately, and
+ * a busy one keeps polling.
+ */
 const STALLED_MS = RESPONSE_TIMEOUT_MS;
 
-/** Asking for the shared queues starts a workflow, so the last answer is used for as long as its queues are served. */
+/**
+ * Listing the shared queues starts a workflow, so the last result is reused for as long as its queues have
+ * workers.
+ */
 const lastShared = new WeakMap<Session, ClustersByQueue>();
 
 export async function missingWorkers(session: Session, clusters: readonly string[]): Promise<MissingWorkers> {
@@ -23,7 +29,7 @@ export async function missingWorkers(session: Session, clusters: readonly string
     lastShared.set(session, shared);
     return await unservedAmong(session, clusters, shared);
   } catch (error) {
-    // A worker that is only slow has polled in the meantime.
+    // Check again, because a worker that is only slow will have polled during the timeout.
     const isGone =
       isFailure(error, 'TimedOut') && (await isUnserved(session, runbookQueue, queueTypes.workflow, true));
     return isGone ? all : { workflows: false, clusters: [] };
@@ -45,8 +51,9 @@ async function unservedAmong(
 }
 
 /**
- * Temporal lists a dead poller for minutes, and a live one may be silent for one. A task that nobody takes shows the
- * difference sooner. False if the queue cannot be described.
+ * Returns whether no worker polls the queue. Temporal lists a dead poller for minutes, and a live poller can
+ * be silent for a minute, so a task that stays in the queue reveals a dead worker sooner. Returns false if
+ * the queue cannot be described.
  */
 async function isUnserved(
   session: Session,

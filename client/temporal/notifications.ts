@@ -53,7 +53,8 @@ export function undelivered(session: Session, cluster?: string): Promise<Undeliv
   };
   return translated({ place, cluster: cluster ?? '', doing: 'list the notifications' }, () =>
     withinDeadline(session, async () => {
-      // Temporal lists open workflows first, so in one list a slow target's backlog would hide all that have failed.
+      // List each status separately. Temporal lists open workflows first, so a slow target's backlog could
+      // fill a single list and hide the failed ones.
       const listed = (await Promise.all(['Running', 'Failed'].map(list))).flat();
       const found = await pLimit(CONCURRENCY).map(listed, (info) => failuresIn(session, info));
       const newestFirst = found.flat().toSorted((one, other) => other.at.localeCompare(one.at));

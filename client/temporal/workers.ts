@@ -23,7 +23,10 @@ export const CONCURRENT_CALLS = 16;
 
 export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
 
-/** Spares a command from asking for each cluster, and lets `cpr serve` notice a changed inventory. */
+/**
+ * How long the list of shared queues is cached. The cache avoids a request for each cluster, and expires so
+ * that `cpr serve` notices a changed inventory.
+ */
 const VALID_MS = 30_000;
 
 const answers = new WeakMap<Session, { at: number; queues: Promise<ClustersByQueue> }>();
@@ -58,7 +61,10 @@ export function listWorkers(session: Session): Promise<RunningWorker[] | undefin
   return pollersOf(session, runbookQueue, queueTypes.workflow);
 }
 
-/** The queue of a cluster's activities. The workers are asked for it only if nobody polls the cluster's own queue. */
+/**
+ * The task queue of a cluster's activities. Looks for a shared queue only if no worker polls the cluster's
+ * own queue.
+ */
 export async function queueOf(session: Session, cluster: string): Promise<TaskQueue> {
   const own = await describeQueue(session, clusterQueue(cluster), [cluster]);
   if (own.workers?.length !== 0 || (await listWorkers(session))?.length === 0) return own;
@@ -68,12 +74,13 @@ export async function queueOf(session: Session, cluster: string): Promise<TaskQu
 
 /** The queues of many clusters, each described once. */
 export async function queuesOf(session: Session, clusters: readonly string[]): Promise<TaskQueue[]> {
-  // A worker of an earlier release cannot answer the question below, so a small site avoids it.
+  // Workers of earlier releases cannot list the shared queues, so a small fleet tries each cluster's own
+  // queue first.
   if (clusters.length <= CONCURRENT_CALLS) {
     const own = await Promise.all(clusters.map((one) => describeQueue(session, clusterQueue(one), [one])));
     if (own.every(({ workers }) => workers?.length !== 0)) return own;
   }
-  // If no worker can tell, the checks of each cluster report why.
+  // Ignore a failure here, because the checks of each cluster report its cause.
   const shared =
     (await listWorkers(session))?.length === 0 ? {} : await sharedQueues(session).catch(() => ({}));
   const byQueue = Map.groupBy(clusters, (cluster) => clusterQueue(cluster, shared));

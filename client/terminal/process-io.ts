@@ -48,7 +48,8 @@ async function askLine(
   try {
     reader.on('SIGINT', () => process.emit('SIGINT'));
     const ended = new Promise<undefined>((resolve) => reader.once('close', () => resolve(undefined)));
-    // Pasted lines arrive together, before the first has been looked at.
+    // Collect the following lines now, because pasted lines arrive together, before the first one is
+    // processed.
     const more: string[] = [];
     reader.on('line', (line) => more.push(line));
     const first = await Promise.race([reader.question(question, { signal }), ended]);
@@ -62,7 +63,7 @@ async function askLine(
 }
 
 async function askSecret(question: string, signal: AbortSignal): Promise<string | undefined> {
-  // In terminal mode, readline does the echoing, and without an output it does none.
+  // In terminal mode, readline is responsible for echoing input. Without an output stream, it echoes nothing.
   const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0, signal });
   reader.on('SIGINT', () => process.emit('SIGINT'));
   process.stderr.write(question);

@@ -92,8 +92,8 @@ async function routeRequest(
 }
 
 /**
- * Records the caller in `requestLog`, or returns why the request is refused. A request counts against one limit only, so
- * that anonymous requests cannot lock out an alert or an approver at the same address.
+ * Records the caller in `requestLog`, or returns why the request is refused. Each request counts against only
+ * one rate limit, so that anonymous requests cannot lock out an alert or an approver at the same address.
  */
 async function admit(
   request: IncomingMessage,
@@ -112,7 +112,7 @@ async function admit(
   if (api?.isPublic) {
     const user = api.userOf?.(request.headers);
     const refusal = user === undefined ? takeAnonymous() : take(limiters.user, user, 'your sign-in');
-    // For a probe, the limit only keeps the log short.
+    // A probe is never refused. Its rate limit only suppresses repeated log lines.
     return api.isProbe ? undefined : refusal;
   }
   const identity = await authenticateCaller(request, source, triggers);

@@ -7,7 +7,7 @@ import { type Api, type ApiDependencies, statusOf } from './api.ts';
  * restart would not help.
  */
 export function healthApi(): Api {
-  // Anyone may ask, so concurrent requests share one call.
+  // This endpoint needs no authentication, so concurrent requests share one call to Temporal.
   let probing: Promise<void> | undefined;
   return {
     owns: (path) => path === '/healthz' || path === '/livez',

@@ -12,7 +12,8 @@ export function defaultErrorResponse(problem: Problem, sentence: string): ApiRes
 export function firstValidationError({ issues }: z.ZodError): string {
   const [first] = issues;
   const path = first?.path.join('.') ?? '';
-  return `${path === '' ? '' : `\`${path.slice(0, 100)}\`: `}${first?.message ?? 'invalid value'}`;
+  const message = first?.message ?? 'invalid value';
+  return path === '' ? message : `\`${path.slice(0, 100)}\`: ${message}`;
 }
 
 /** Maps a failed Temporal call or an unknown name to an error for the caller. The details go to the log. */

@@ -50,7 +50,7 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
   );
   if (triggers.socket !== undefined) {
     const local = createHttpServer(httpOptions(limits));
-    // Without the approval page, nobody has a reason to point a proxy at the socket.
+    // Do not serve the approval page on the socket, so that there is no reason to point a proxy at it.
     const apis = options.apis.filter((api) => !api.owns('/'));
     started.defer(serve(local, { ...options, apis, limits }, socketSource));
     await listenOnSocket(local, triggers.socket);

@@ -42,7 +42,10 @@ export function socketSource(request: IncomingMessage): Source {
   return { address: 'Unix socket', isForwarded: false, local: 'socket', indirect: signOfProxy(request) };
 }
 
-/** Each proxy appends the address that it saw. Anything before the last untrusted one is the client's own claim. */
+/**
+ * Each proxy appends the address that it received the request from. The client is the last address that is
+ * not a trusted proxy, because the client could have forged all earlier ones.
+ */
 function clientOf(peer: string, hops: string[], isProxy: AddressTest): string {
   let client = peer;
   for (const hop of hops.toReversed()) {
@@ -60,7 +63,7 @@ const FORWARDING_HEADER = /^(forwarded|x-forwarded-.+|x-real-ip|via|origin|sec-f
 function signOfProxy({ headers, httpVersion }: IncomingMessage): string | undefined {
   const header = Object.keys(headers).find((name) => FORWARDING_HEADER.test(name));
   if (header !== undefined) return `it has the header \`${header}\``;
-  // nginx adds no header unless it is told to, but has long defaulted to this version.
+  // By default, nginx adds no forwarding header, but it has long used HTTP/1.0 for proxied requests.
   return httpVersion === '1.0' ? 'it uses HTTP/1.0' : undefined;
 }
 

@@ -36,7 +36,7 @@ export async function approvePlan(
   if (phase !== 'waiting-for-approval' || !plan || !digest) throw notWaitingForApproval(state);
   const view = viewOf(context, gateway, run);
   if (options.digest === undefined) {
-    // Also with `-o json`: the approver must see the plan before confirming it.
+    // Print the plan even with `-o json`, because the approver must see it before confirming.
     if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
     context.io.err(`${renderDangerousSteps(state, view)}\n\n`);
   }

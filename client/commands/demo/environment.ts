@@ -125,7 +125,7 @@ async function writeDemoInventory(directory: string, name: string, entry: Entry)
   return path;
 }
 
-/** Its paths are absolute, so it works in any directory. */
+/** Reads the lab's inventory entry. Its paths are absolute, so the entry can be copied to any directory. */
 async function entryOf({ inventory, name }: Lab): Promise<Entry> {
   const { clusters } = parse(await readFile(inventory, 'utf8')) as { clusters: Record<string, Entry> };
   return clusters[name] ?? {};

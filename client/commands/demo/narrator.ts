@@ -27,7 +27,9 @@ export function createNarrator(context: Context): Narrator {
   return {
     chapter(title) {
       number++;
-      print(`\n${style.bold(`${number}. ${title}`)}  ${style.dim(`at ${elapsed(io.now() - startedAt)}`)}\n`);
+      const heading = style.bold(`${number}. ${title}`);
+      const time = style.dim(`at ${elapsed(io.now() - startedAt)}`);
+      print(`\n${heading}  ${time}\n`);
     },
     say: (sentence) => print(`${wrap(sentence, '   ', Math.min(io.columns, 80))}\n`),
     show: (text) => print(`${text.trimEnd()}\n`),

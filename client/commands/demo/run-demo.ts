@@ -90,7 +90,7 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
 }
 
 async function findWhyNoLab({ platform }: DemoOptions): Promise<string | undefined> {
-  // The simulation does not install anything with kubeadm.
+  // Fail instead of falling back to the simulation, which cannot install a cluster with kubeadm.
   if (platform) await requireLabSupport('DemoFailed');
   const { hostProblem, thisMachine } = await loadLab();
   return hostProblem(thisMachine())?.what;
@@ -176,7 +176,7 @@ async function obtainApproval(
   await runExpecting(session, approveCommand(cluster, state), exitCodes.done);
 }
 
-/** One person runs the demo, so it casts the first of two approvals itself. */
+/** If the plan needs two approvals, the demo gives the first one, because only one person is running it. */
 async function approveAsColleague(session: DemoSession, state: RunState): Promise<void> {
   if ((state.gate?.votesNeeded ?? 1) < 2) return;
   session.narrator.say('This plan needs the approval of two people. The demo acts as the first one.');
@@ -235,7 +235,8 @@ async function injectFault(
 ): Promise<void> {
   const { fault, node } = scenario;
   const { sentence, onAllMasters }: PracticeFault = practiceFaults[fault];
-  narrator.chapter(`The incident: ${fault}${onAllMasters ? '' : ` on ${node}`}`);
+  const where = onAllMasters ? '' : ` on ${node}`;
+  narrator.chapter(`The incident: ${fault}${where}`);
   narrator.say(`${sentence} cpr has to diagnose this on its own.`);
   // A simulated control plane has its fault from the start.
   if (!lab) return;

@@ -30,7 +30,10 @@ type RunningLab = Pick<Lab, 'platform' | 'masters'>;
 
 const faults: Record<string, PracticeFault> = practiceFaults;
 
-/** Fails before anything is started. A running lab is used if the fault can be repaired on it. */
+/**
+ * Chooses the fault and the lab, or fails before anything is started. A running lab is reused if the fault
+ * can be repaired on it.
+ */
 export async function chooseScenario(
   { simulated, platform, fault: written }: ScenarioOptions,
   findLab: () => Promise<RunningLab | undefined> = async () => (await loadLab()).openLab(),
@@ -55,7 +58,7 @@ export async function chooseScenario(
 
 function labFor(fault: PracticeFaultName, chosen: Platform | undefined, running: RunningLab | undefined) {
   const platform = chosen ?? defaultPlatform(fault);
-  // A single master starts in half a minute.
+  // Prefer a single master where the fault allows it, because that lab starts in half a minute.
   const isSingle = running ? running.masters.length === 1 : platform === 'kubeadm' && !addsMembers(fault);
   const worker = faults[fault]?.runbook === 'NodeCertificates' && !isSingle;
   return { platform, masters: isSingle ? (1 as const) : (3 as const), worker };
@@ -73,7 +76,7 @@ function defaultPlatform(fault: PracticeFaultName): Platform {
   return addsMembers(fault) ? 'main' : 'none';
 }
 
-/** On OpenShift, that is the etcd operator's job. */
+/** Returns whether the repair adds etcd members. On OpenShift, this requires the etcd operator. */
 function addsMembers(fault: PracticeFaultName): boolean {
   return ['EtcdRecovery', 'EtcdQuorumRestore'].includes(faults[fault]?.runbook ?? '');
 }

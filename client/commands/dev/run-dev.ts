@@ -81,7 +81,10 @@ export function requestedPorts({ port, uiPort }: DevOptions, address: string | u
   return { grpc, ui: uiPort };
 }
 
-/** 0 is any free port. A server on ports of its own choice must not take a default one. */
+/**
+ * Returns 0, which selects any free port, if the default port is in use or the user chose other ports. A
+ * server with custom ports must leave the default ports free.
+ */
 async function defaultPagePort({ grpc, ui }: RequestedPorts): Promise<number> {
   return grpc === undefined && ui === undefined && (await isFree(DEFAULT_PAGE_PORT)) ? DEFAULT_PAGE_PORT : 0;
 }

@@ -52,12 +52,9 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
 export function renderMustGather(result: MustGatherResult, view: View): string {
   const { cluster, at, mustGather } = result;
   const { path, damage, notKnown } = mustGather;
+  const clusterNote = cluster === '' ? '' : `, cluster ${cluster}`;
   const about = joinNonEmpty([
-    labeled(
-      'Collected',
-      `${formatTime(at, view.now)}${cluster === '' ? '' : `, cluster ${cluster}`}.`,
-      view.style,
-    ),
+    labeled('Collected', `${formatTime(at, view.now)}${clusterNote}.`, view.style),
     labeled('Damaged', describeDamage(damage, view), view.style),
     ...notKnown
       .slice(0, view.wide ? undefined : MAX_GAPS)

@@ -7,10 +7,13 @@ import type { View } from '../../render/view.ts';
 
 const SHORT_CHANGES = 3;
 const SHORT_DIFF_LINES = 3;
-/** What `labeled` leaves for a command, less the sign and a space. */
+/** The width that `labeled` leaves for a command, minus the diff sign and a space. */
 const DIFF_WIDTH = PAGE_WIDTH - 15;
 
-/** The related changes with the start of their diffs, or else the latest ones. With `wide`, everything. */
+/**
+ * Shows the changes that are related to the fault, with the start of each diff. If none is related, shows the
+ * latest changes. With `wide`, shows every change in full.
+ */
 export function renderChanges({ changes, recordErrors = [] }: ChangeReport, view: View): string {
   const notes = recordErrors.map(
     ({ node, error }) => `The configuration of ${node} could not be recorded: ${withPeriod(error)}`,
@@ -65,11 +68,18 @@ export function describeChange(change: Change, { now, wide }: Pick<View, 'now' |
   const when = change.at ? ` at ${formatTime(change.at, now)}` : '';
   if (change.kind === 'file') {
     const { node, path, isSymbolicLink } = change;
-    return `${node}: ${cutMiddle(path, DIFF_WIDTH)}${isSymbolicLink ? ' (a symbolic link)' : ''} ${change.change}${when}${comparedWith(change)}${wide ? detailsOf(change) : ''}`;
+    const link = isSymbolicLink ? ' (a symbolic link)' : '';
+    const details = wide ? detailsOf(change) : '';
+    return `${node}: ${cutMiddle(path, DIFF_WIDTH)}${link} ${change.change}${when}${comparedWith(change)}${details}`;
   }
   const { kind, node, name, from, to } = change;
-  const what = from && to ? `changed from ${from} to ${to}` : to ? `${to} installed` : 'removed';
-  return `${node}: ${kind === 'package' ? 'package ' : ''}${name} ${what}${when}`;
+  const subject = kind === 'package' ? `package ${name}` : name;
+  return `${node}: ${subject} ${describeVersionChange(from, to)}${when}`;
+}
+
+function describeVersionChange(from: string | undefined, to: string | undefined): string {
+  if (!to) return 'removed';
+  return from ? `changed from ${from} to ${to}` : `${to} installed`;
 }
 
 function comparedWith({ baseline, diff, change, role, readBy }: FileChange): string {

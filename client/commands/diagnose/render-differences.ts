@@ -24,23 +24,21 @@ export function renderDifferences({ differences }: Finding, view: View): string 
 function renderDifference(label: string, difference: Difference, { now, style }: View): string {
   const { id, path, line, at, reference, setting } = difference;
   const place = setting === undefined ? describeDifference(difference) : `${path}, line ${line}`;
-  const details = [`ID ${id}`, ...(at ? [`written ${formatTime(at, now)}`] : [])].join(', ');
+  const details = at ? `ID ${id}, written ${formatTime(at, now)}` : `ID ${id}`;
   const legend = setting === undefined ? '' : ` On the node (-) and in ${referenceNames[reference]} (+):`;
   return labeled(label, `${place} (${details}).${legend}`, style, paintDiff(diffOf(difference), style));
 }
 
 function renderOthers(others: Difference[], view: View): string {
   if (others.length === 0) return '';
-  const count = `${plural(others.length, 'other difference')} ${others.length === 1 ? 'stays as it is' : 'stay as they are'}`;
+  const stay = others.length === 1 ? 'stays as it is' : 'stay as they are';
+  const count = `${plural(others.length, 'other difference')} ${stay}`;
   if (view.wide)
     return joinNonEmpty([
       labeled('Unrelated', `${count}.`, view.style),
       ...others.map((one) => renderDifference('', one, view)),
     ]);
   const names = others.slice(0, SHORT_LIST).map(({ setting, path }) => setting ?? path);
-  return labeled(
-    'Unrelated',
-    `${count}: ${names.join(', ')}${others.length > SHORT_LIST ? ', …' : '.'}`,
-    view.style,
-  );
+  const ending = others.length > SHORT_LIST ? ', …' : '.';
+  return labeled('Unrelated', `${count}: ${names.join(', ')}${ending}`, view.style);
 }

@@ -18,7 +18,7 @@ import { renderDifferences } from './render-differences.ts';
 /** For a must-gather, `cluster` is the path. */
 type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
 
-/** Five lines of the page. */
+/** The maximum length of an error, which is about five lines of output. */
 const ERROR_LENGTH = 330;
 
 /** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
@@ -51,7 +51,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
 
 /** Changes that are unrelated to the cause must not push the fix off the first screen. */
 function renderChangesAndFix(result: DisplayedResult, first: Finding | undefined, view: View): string[] {
-  // Differences say more than the times at which files were written.
+  // Differences are more informative than modification times, so they replace the list of changes.
   const differences = first ? renderDifferences(first, view) : '';
   const changes = differences && !view.wide ? '' : renderChanges(result, view);
   const fix = first && !view.isRepairNext ? renderFix(result, first, view) : '';
@@ -112,7 +112,7 @@ export function effectsOf({ consequences = [] }: Finding, elsewhere: Finding[]):
 
 function joinAsSentence(parts: readonly string[], between: string): string {
   const text = parts.length === 0 ? '' : `${parts.join(between)}.`;
-  // Any other first word may be the name of a node or a component.
+  // Capitalize only common words. Any other first word may be the name of a node or a component.
   return text.replace(/^(?=(the|an?|no|nothing|all|one|disk|every|most|renewed|connections) )\w/, (letter) =>
     letter.toUpperCase(),
   );
@@ -159,7 +159,8 @@ function headlinesOf(findings: Finding[]): string[] {
   const same = Map.groupBy(findings, (finding) => headlineOf({ ...finding, node: 'NODE' }));
   return [...same.values()].map(([one, ...more]) => {
     const nodes = more.flatMap(({ node }) => node ?? []);
-    return `${headlineOf(one!)}${nodes.length === 0 ? '' : ` (also ${nodes.join(', ')})`}`;
+    const also = nodes.length === 0 ? '' : ` (also ${nodes.join(', ')})`;
+    return `${headlineOf(one!)}${also}`;
   });
 }
 
@@ -205,7 +206,7 @@ export function commandFor(
       commandOf({ runbook: other.runbook, cluster }) !== command ||
       other.target === remedy.target,
   );
-  return `${command}${remedy.target !== node || isOnlyTarget ? '' : ` --node ${node}`}`;
+  return remedy.target !== node || isOnlyTarget ? command : `${command} --node ${node}`;
 }
 
 function explain({ code }: Finding): string {
@@ -230,12 +231,13 @@ function renderChecks({ checks = [], verdict }: HealthCheckResult, { style, wide
   if (checks.length === 0) return '';
   const withStatus = (wanted: Check['status']) => checks.filter(({ status }) => status === wanted);
   const [passed, failed, unknown] = [withStatus('pass'), withStatus('fail'), withStatus('unknown')];
-  // If there is a fault, it is usually why checks are unknown.
+  // If the cluster has a fault, that usually explains the unknown checks, so their reasons are omitted.
   const byReason = Map.groupBy(unknown, ({ reason = '' }) =>
     verdict === 'unhealthy' && !wide ? '' : ` (${cutMiddle(reason, 120)})`,
   );
+  const passedNames = wide && passed.length > 0 ? `: ${namesOf(passed)}` : '';
   const sentences = [
-    `${passed.length} of ${checks.length} passed${wide && passed.length > 0 ? `: ${namesOf(passed)}` : ''}.`,
+    `${passed.length} of ${checks.length} passed${passedNames}.`,
     ...(failed.length > 0 ? [`Failed: ${namesOf(failed)}.`] : []),
     ...[...byReason].map(([reason, same]) => `Unknown${reason}: ${namesOf(same)}.`),
   ];
@@ -260,8 +262,9 @@ function renderErrors(finding: Finding | undefined, count: number, style: Style)
 }
 
 /**
- * Paths and IDs are shortened first, because a word that is longer than a line cannot be wrapped. A long error loses
- * the fields after it, then its middle.
+ * Shortens an error to fit the screen. Paths and IDs are shortened first, because a word that is longer than
+ * a line cannot be wrapped. If the error is still too long, its trailing key="value" fields are removed, and
+ * then its middle.
  */
 function shortened(error: string): string {
   const whole = error.replaceAll(/\S{70,}/g, (word) => cutMiddle(word, 68));

@@ -3,12 +3,13 @@ import type { Check } from '../../../domain/check.ts';
 import type { DoctorGateway, TaskQueue, WaitOptions } from '../../gateway.ts';
 
 const BATCH_SIZE = 20;
-/** More than one, because a batch lasts as long as its slowest cluster. */
+/** Batches run concurrently, because each one takes as long as its slowest cluster. */
 const CONCURRENT_BATCHES = 4;
 
 /**
- * Starts the access checks of clusters that share a task queue, in batches. A cluster that gets no checks must be asked
- * about alone: its batch failed, or went to an older worker, which checks only the first cluster.
+ * Starts the access checks in batches of clusters that share a task queue. If a cluster's result is empty,
+ * the caller must check that cluster separately: either its batch failed, or an older worker handled the
+ * batch and checked only the first cluster.
  */
 export function startAccessBatches(
   doctor: DoctorGateway,

@@ -12,7 +12,9 @@ import type { FleetListing } from './fleet-listing.ts';
 const TIMEOUT_MS = 45_000;
 const MISSED_CHECKS = 3;
 
-/** What was read once for all clusters. Whatever is missing from `listing` is asked for. */
+/**
+ * The data that is read once for all clusters. Anything that `listing` lacks is requested for each cluster.
+ */
 interface Site {
   /** The workers that run workflows. */
   workers: RunningWorker[] | undefined;

@@ -16,7 +16,7 @@ interface CheckedInventory {
   clusters(gateway: Gateway): Promise<string[]>;
 }
 
-/** The share of a limit at which there is still time to act. */
+/** The fraction of a limit at which to warn, so that there is still time to act. */
 const WARN_AT = 0.8;
 
 /** Keeps about one of a worker's two cores busy: see docs/performance.md. */
@@ -134,7 +134,7 @@ function checkPolls(queues: readonly TaskQueue[], workers: number): Check {
   const sentence = `Open polls: ${polls}, of the ${DEFAULT_POLL_LIMIT} that Temporal allows by default`;
   const remedy =
     'Beyond the limit, tasks are delayed or time out. Set `defaults.taskQueue` in the inventory so that clusters share a queue, unless you raised the limit. See `cpr explain capacity`.';
-  // Never a failure, because the server does not tell its actual limit.
+  // This is only a warning, because the server does not report its actual limit.
   return polls >= WARN_AT * DEFAULT_POLL_LIMIT ? warning(name, sentence, remedy) : good(name, sentence);
 }
 
@@ -145,7 +145,7 @@ function checkRate(checks: readonly ClusterChecks[], workers: number): Check {
   );
   const perSecond = intervals.reduce((sum, everyMs) => sum + 1000 / everyMs, 0);
   const sentence = `Scheduled checks: ${Number((perSecond * 60).toFixed(1))} per minute, for ${plural(workers, 'worker')}`;
-  // The others must keep up while one worker is down.
+  // Count one worker fewer, because the others must handle the load while one is down.
   if (perSecond <= CHECKS_PER_SECOND_AND_WORKER * Math.max(1, workers - 1)) return good(name, sentence);
   return warning(
     name,

@@ -1,8 +1,9 @@
 import type { ClusterChecks, Gateway, TaskQueue } from '../../gateway.ts';
 
 /**
- * The task queues and schedules of all clusters, read in a few calls. Asking about each cluster overloads Temporal,
- * which loads every queue that is described, and replays a workflow for every schedule.
+ * The task queues and schedules of all clusters, read in a few calls. Separate requests for each cluster
+ * would overload Temporal, which loads every task queue that is described and replays a workflow for every
+ * schedule.
  */
 export interface FleetListing {
   queues: TaskQueue[];

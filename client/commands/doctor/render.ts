@@ -34,11 +34,15 @@ function renderCheck({ state, sentence, remedy }: Check, style: Style): string {
 export function renderSummary(checks: readonly Check[], named: string | undefined, style: Style): string {
   const count = (state: CheckState) => checks.filter((check) => check.state === state).length;
   const [wrong, warnings] = [count('wrong'), count('warning')];
-  const again = `\`cpr doctor${named === undefined ? '' : ` ${named}`}\``;
-  if (wrong > 0)
-    return `${style.red(`Not ready: ${plural(wrong, 'check')} failed.`)} Fix the items marked ✗, then run\n${again} again.`;
-  if (warnings > 0)
-    return `${style.yellow(`Ready, with ${plural(warnings, 'warning')}.`)} Items marked ! are not urgent, but should be fixed.`;
+  const command = named === undefined ? 'cpr doctor' : `cpr doctor ${named}`;
+  if (wrong > 0) {
+    const verdict = style.red(`Not ready: ${plural(wrong, 'check')} failed.`);
+    return `${verdict} Fix the items marked ✗, then run\n\`${command}\` again.`;
+  }
+  if (warnings > 0) {
+    const verdict = style.yellow(`Ready, with ${plural(warnings, 'warning')}.`);
+    return `${verdict} Items marked ! are not urgent, but should be fixed.`;
+  }
   return style.green('Ready.');
 }
 
@@ -93,7 +97,8 @@ export function summarizeFleet(groups: readonly Group[]): Group {
     checks.filter(({ state }) => state !== 'good').map((check) => ({ cluster: title, check })),
   );
   const passed = clusters.length - new Set(problems.map(({ cluster }) => cluster)).size;
-  // A name such as `master/cp-a` has a part that differs between clusters.
+  // Group by the part of the name before the slash. In a name such as `master/cp-a`, the rest differs between
+  // clusters.
   const kinds = [
     ...Map.groupBy(problems, ({ check }) => `${check.state} ${check.name.split('/')[0]}`).values(),
   ];

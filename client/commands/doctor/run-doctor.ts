@@ -12,7 +12,7 @@ import { type FleetListing, listFleet } from './fleet-listing.ts';
 import { createScreen, type Group, renderSummary, summarizeFleet } from './render.ts';
 
 const CLUSTER_CONCURRENCY = 16;
-/** Each cluster takes about ten lines. */
+/** The largest number of clusters that are shown in full. Each cluster takes about ten lines. */
 const MAX_UNABRIDGED = 10;
 
 export async function runDoctor(context: Context, named?: string): Promise<ExitCode> {
@@ -71,7 +71,10 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   return ready ? exitCodes.done : exitCodes.findings;
 }
 
-/** A list can be a moment out of date, so `listing` is returned only if there are too many clusters to ask about each. */
+/**
+ * Checks the capacity for the fleet. Temporal's lists can be slightly out of date, so `listing` is returned
+ * only if there are too many clusters to query individually.
+ */
 async function checkFleet(
   { io }: Context,
   gateway: Gateway,

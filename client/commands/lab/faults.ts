@@ -98,7 +98,7 @@ async function requireTarget(name: string, argument?: string, option?: string): 
       what: `Unknown fault: ${name}.`,
       next: knownNames('faults', name, names),
     });
-  // Conflicting names are a usage error, with or without a lab.
+  // Report conflicting node names as a usage error, even if no lab is running.
   chooseNode(argument, option);
   const lab = await requireLab();
   const fault = faultsOf(lab).find((each) => each.name === name);

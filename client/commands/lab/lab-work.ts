@@ -5,7 +5,9 @@ import { CommandFailure, failure } from '../../failure.ts';
 import { knownNames } from '../../render/known-names.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
 
-/** The only way into lab/, so that commands that use no lab do not load it. */
+/**
+ * Loads lab/ on demand. All imports of lab/ go through this function, so that other commands do not load it.
+ */
 export function loadLab() {
   // oxlint-disable-next-line no-restricted-imports -- every other file must come through here.
   return import('../../../lab/cli.ts');

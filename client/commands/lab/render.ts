@@ -43,7 +43,8 @@ function suggestedFaults(platform: string | undefined, masters: readonly string[
 function platformLine(platform: LabStatus['platform']): string {
   if (!platform) return '';
   if (platform.running === undefined) return `\nPlatform: ${platform.name}.`;
-  return `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`;
+  const state = platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them';
+  return `\nThe ${platform.name} operators ${state}.`;
 }
 
 export function renderLabStatus(status: LabStatus): string {
@@ -60,7 +61,7 @@ export function renderLabStatus(status: LabStatus): string {
   const operators = platformLine(status.platform);
   const nodes = table(['NODE', 'ADDRESS', 'STATE'], rows);
   const state = status.state === 'half up' ? 'partially up' : status.state;
-  return `The lab is ${state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;
+  return [`The lab is ${state}.\n`, nodes, operators, next].filter((part) => part !== '').join('\n');
 }
 
 export function renderFaultList(faults: readonly { name: string; sentence: string }[]): string {

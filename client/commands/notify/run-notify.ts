@@ -106,9 +106,8 @@ function renderDeliveries(cluster: string, deliveries: readonly Delivery[], styl
     ...deliveries.map(({ name, kind, state, because }) => {
       const delivered = state !== 'failed';
       const mark = delivered ? style.green('✓') : style.red('✗');
-      const result = delivered
-        ? `test notification delivered${kind ? ` (${kinds[kind]})` : ''}`
-        : (because ?? '');
+      const kindNote = kind ? ` (${kinds[kind]})` : '';
+      const result = delivered ? `test notification delivered${kindNote}` : (because ?? '');
       return wrap(result, ' '.repeat(width + 4), undefined, `${mark} ${name.padEnd(width)}  `);
     }),
     '',

@@ -27,7 +27,7 @@ export async function listFaults(context: Context): Promise<void> {
   const data = Object.entries(faults).map(([name, { runbook, sentence }]) => ({ name, runbook, sentence }));
   const rows = data.map(({ name, runbook, sentence }) => ({
     name,
-    sentence: `${sentence} ${runbook ? `Runbook: ${runbook}.` : 'No runbook repairs it.'}`,
+    sentence: runbook ? `${sentence} Runbook: ${runbook}.` : `${sentence} No runbook repairs it.`,
   }));
   await printResult(context, { data: { faults: data }, text: () => renderFaultList(rows) });
 }
@@ -50,7 +50,8 @@ export async function breakCluster(
     injectFault(file, fault, { node, add: add === true }),
   );
   const { sentence, onAllMasters, runbook }: PracticeFault = practiceFaults[fault];
-  const injected = `Injected ${fault} into ${onAllMasters ? '' : `${node} of `}${cluster}. ${sentence}${waitNote(runbook, etcd)}`;
+  const target = onAllMasters ? cluster : `${node} of ${cluster}`;
+  const injected = `Injected ${fault} into ${target}. ${sentence}${waitNote(runbook, etcd)}`;
   await printResult(context, {
     data: { cluster, fault, ...(!onAllMasters && { node }) },
     text: () => `${wrapKeepingCode(injected)}\n  cpr diagnose ${cluster}`,
@@ -66,7 +67,8 @@ export async function makeStepFail(
   const step = parseStep(written);
   await changeFile(context, cluster, undefined, (file) => failStep(file, { step, times }));
   const which = step === 1 ? 'The next step' : `Step ${step}`;
-  const sentence = `${which} of a recovery of ${cluster} will fail ${times === 1 ? 'once' : `${times} times`}. The recovery then waits for a decision, such as:`;
+  const howOften = times === 1 ? 'once' : `${times} times`;
+  const sentence = `${which} of a recovery of ${cluster} will fail ${howOften}. The recovery then waits for a decision, such as:`;
   await printResult(context, {
     data: { cluster, step, times },
     text: () => `${wrapKeepingCode(sentence)}\n  cpr resolve ${cluster} retry --reason '…'`,
@@ -86,16 +88,17 @@ function waitNote(runbook: string | undefined, { seenForMs, operatorGraceMs }: E
   return ` As on a real cluster, ${runbook} waits up to ${duration(waitMs)} before it plans. To skip that, see \`cpr explain practice\`.`;
 }
 
-/** A step that no runbook has would silently never fail. */
+/** Rejects a step that no runbook has. Otherwise, the requested failure would silently never happen. */
 function parseStep(written: string): number | string {
   const most = Math.max(...runbooks.map(({ steps }) => steps.length));
   if (/^[1-9]\d*$/.test(written) && Number(written) <= most) return Number(written);
   if (runbooks.some(({ steps }) => findStep(steps, written))) return written;
   const ids = new Set(runbooks.flatMap(({ steps }) => steps.flatMap(({ id, each }) => (each ? [] : id))));
   const [near] = nearNames(written, [...ids]);
+  const suggestion = near ? `Did you mean ${near}? ` : '';
   throw failure('BadUsage', {
     what: `No runbook has a step ${written}.`,
-    next: `${near ? `Did you mean ${near}? ` : ''}Use a step's number in the plan, or its ID from \`cpr explain <runbook>\`.`,
+    next: `${suggestion}Use a step's number in the plan, or its ID from \`cpr explain <runbook>\`.`,
   });
 }
 

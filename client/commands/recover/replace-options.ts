@@ -22,7 +22,7 @@ export const repairOptions = [
   'revert',
 ];
 
-/** Leaves the group open for the command's own options. */
+/** Does not end the help group, so that the caller can add its own options to it. */
 export function addReplaceOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('Replacement options (for MasterReplacement):')

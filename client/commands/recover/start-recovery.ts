@@ -57,7 +57,7 @@ async function chooseRunbook(
   { node, supersede }: RecoverOptions,
 ): Promise<ChosenRecovery> {
   const open = supersede ? undefined : await gateway.newestRun(cluster);
-  // Joining a custom runbook would present its plan as the repair.
+  // Join only a built-in recovery. The plan of a custom runbook would be mistaken for the repair.
   const joined = open?.status === 'RUNNING' && recoveries.find(({ name }) => name === open.runbook);
   if (joined) return { runbook: joined.name };
   const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal, findingsOnly: true };
@@ -67,7 +67,7 @@ async function chooseRunbook(
   );
 }
 
-/** Joining an open run would show a plan that ignores the given options. */
+/** Refuses if a run is open, because joining it would show a plan that ignores the given options. */
 export async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
   const open = await gateway.newestRun(cluster);
   if (open?.status !== 'RUNNING') return;
@@ -77,7 +77,10 @@ export async function requireNoneOpen(gateway: Gateway, cluster: string): Promis
   });
 }
 
-/** Only the worker knows the custom runbooks. A run of a type that no worker has would hold the cluster's lock. */
+/**
+ * Checks that the runbook exists, and asks the worker about custom runbooks. A run of a runbook that no
+ * worker has would hold the cluster's lock without making progress.
+ */
 async function requireRunbook(context: Context, cluster: string, written: string | undefined): Promise<void> {
   const builtIn = recoveries.map(({ name }) => name);
   if (written === undefined || builtIn.includes(written)) return;

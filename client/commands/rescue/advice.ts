@@ -3,49 +3,44 @@ import { flagsOf } from '../../rescue/ssh/routes.ts';
 import type { RescueOptions } from './options.ts';
 import { DEFAULT_TIMEOUT_MS } from './slow-masters.ts';
 
-/** Runbooks and findings suggest the commands of a cluster that is set up. These are their equivalents. */
+/**
+ * The commands that a rescue suggests to the user. Runbooks and findings suggest commands such as
+ * `cpr recover`, which work only for a cluster that is set up, so a rescue replaces them with equivalents.
+ */
 export interface Advice {
-  /** The command that reaches this cluster. */
+  /** The `cpr rescue` command with the hosts and options that are needed to reach this cluster. */
   command: string;
-  /** The same, with the options that determine the first plan. */
+  /** `command`, plus the options that determine the first plan. */
   planCommand: string;
   /** The command that resumes an unfinished repair. */
   resumeCommand: string;
+  /** Replaces each suggested command in the text with its equivalent for this rescue. */
   inText: (text: string) => string;
-  /** For data that has yet to be wrapped into lines, which may split a command. */
+  /**
+   * Applies `inText` to every string in the data. Use it before rendering, because line wrapping can split a
+   * command so that `inText` no longer recognizes it.
+   */
   inData: <T>(data: T) => T;
 }
 
 export function adviceFor(cluster: string, hosts: string[], options: RescueOptions): Advice {
-  const { local, confirmationWait, timeout = DEFAULT_TIMEOUT_MS } = options;
-  const wait = confirmationWait === undefined ? [] : ['--confirmation-wait', `${confirmationWait / 1000}s`];
-  const words = ['cpr', 'rescue', ...(local ? ['--local'] : []), ...hosts, ...flagsOf(options), ...wait];
-  if (options.breakGlass) words.push('--break-glass');
-  const raisedTimeout = timeout > DEFAULT_TIMEOUT_MS ? ['--timeout', `${Math.ceil(timeout / 60_000)}m`] : [];
-  words.push(...raisedTimeout);
+  const words = baseCommand(hosts, options);
   const command = shellCommand(words);
   const planCommand = shellCommand([...words, ...planFlags(options), ...backupFlags(options)]);
   const resumeCommand = shellCommand([...words, ...backupFlags(options)]);
-  const [host, another] = hosts;
-  const url = host?.replace(/^(ssh:\/\/)?/, 'ssh://');
   const dryRun = `${planCommand} --dry-run`;
+  // Any subcommand that is not listed here is replaced with `command`.
   const equivalents: Record<string, string> = {
-    diagnose:
-      url === undefined || another || local
-        ? dryRun
-        : shellCommand(['cpr', 'diagnose', url, ...flagsOf(options), ...raisedTimeout]),
+    diagnose: diagnoseCommand(hosts, options) ?? dryRun,
     status: dryRun,
     resolve: `${resumeCommand} --resolve`,
     abort: `${resumeCommand} --resolve abort`,
   };
-  const name = `(?:${cluster.replaceAll('.', String.raw`\.`)}|<cluster>)(?![\\w-])`;
-  const suggested = new RegExp(
-    `cpr (diagnose(?!\\s+'?ssh:)|status|resolve|abort|recover|clean|approve|watch)\\b(?: ${name})?`,
-    'g',
-  );
+  const suggested = suggestedCommandPattern(cluster);
   const inText = (text: string) =>
     text
-      .replaceAll(suggested, (_, verb: string) => equivalents[verb] ?? command)
+      .replaceAll(suggested, (_, subcommand: string) => equivalents[subcommand] ?? command)
+      // A rescue runs its own worker, and accepts neither --supersede nor --reason.
       .replaceAll('while a cpr worker is running', 'and run this command again')
       .replaceAll(/( --supersede)? --reason '…'/g, '');
   return {
@@ -58,6 +53,39 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
         typeof value === 'string' ? inText(value) : value,
       ) as T,
   };
+}
+
+/** Returns the words that every suggested `cpr rescue` command starts with. */
+function baseCommand(hosts: string[], options: RescueOptions): string[] {
+  const { local, confirmationWait, breakGlass } = options;
+  const words = ['cpr', 'rescue'];
+  if (local) words.push('--local');
+  words.push(...hosts, ...flagsOf(options));
+  if (confirmationWait !== undefined) words.push('--confirmation-wait', `${confirmationWait / 1000}s`);
+  if (breakGlass) words.push('--break-glass');
+  return [...words, ...timeoutFlags(options)];
+}
+
+/** Returns undefined unless the rescue names exactly one remote host, which is all that `cpr diagnose` accepts. */
+function diagnoseCommand([host, another]: string[], options: RescueOptions): string | undefined {
+  if (host === undefined || another || options.local) return undefined;
+  const url = host.replace(/^(ssh:\/\/)?/, 'ssh://');
+  return shellCommand(['cpr', 'diagnose', url, ...flagsOf(options), ...timeoutFlags(options)]);
+}
+
+/**
+ * Matches a command that needs a cluster that is set up, with its cluster argument, and captures the
+ * subcommand. `cpr diagnose ssh://…` does not match, because it works without setup.
+ */
+function suggestedCommandPattern(cluster: string): RegExp {
+  const escapedName = cluster.replaceAll('.', String.raw`\.`);
+  const clusterArgument = `(?:${escapedName}|<cluster>)(?![\\w-])`;
+  const subcommand = `(diagnose(?!\\s+'?ssh:)|status|resolve|abort|recover|clean|approve|watch)`;
+  return new RegExp(`cpr ${subcommand}\\b(?: ${clusterArgument})?`, 'g');
+}
+
+function timeoutFlags({ timeout = DEFAULT_TIMEOUT_MS }: RescueOptions): string[] {
+  return timeout > DEFAULT_TIMEOUT_MS ? ['--timeout', `${Math.ceil(timeout / 60_000)}m`] : [];
 }
 
 function planFlags(options: RescueOptions): string[] {
@@ -81,7 +109,9 @@ function backupFlags({ from, backupKey, name, run, endpoint, region }: RescueOpt
   return from === undefined ? [] : asFlags({ from, 'backup-key': backupKey, name, run, endpoint, region });
 }
 
-/** After a rebuild, `cpr setup` must continue with the existing key and bucket. */
+/**
+ * Returns the backup flags for `cpr setup` after a rebuild, so that backups keep the existing key and bucket.
+ */
 export function setupFlags({ rebuiltFrom, backupKey, endpoint, region }: RescueOptions): string[] {
   if (rebuiltFrom === undefined) return [];
   const bucket = rebuiltFrom.startsWith('s3://') && {

@@ -13,7 +13,7 @@ import { parseDestination, type Route } from '../../rescue/ssh/routes.ts';
 import { isText, printNote, styleOf } from '../../terminal/output.ts';
 import type { RescueOptions } from './options.ts';
 
-/** A rebuild logs in twice. */
+/** Caches the sudo password, because a rebuild logs in twice. */
 const passwords = new WeakMap<Context['io'], LoginContext['sudo']>();
 
 /** Logs in to the hosts and finds the other masters, with progress and any prompts that this needs. */
@@ -65,7 +65,7 @@ export async function withLogins<T>(
   };
   const sudo = passwords.get(io) ?? { password: io.env['CPR_SUDO_PASSWORD'] || undefined };
   passwords.set(io, sudo);
-  // Child processes must not inherit it.
+  // Child processes must not inherit the password.
   delete io.env['CPR_SUDO_PASSWORD'];
   try {
     return await connect(routes, {

@@ -18,7 +18,10 @@ import { isText, printNote } from '../../terminal/output.ts';
 import type { Engine } from './engine.ts';
 import { type Rescue, show } from './rescue-context.ts';
 
-/** Shows the plan, and approves it if the person or `--digest` does. Returns false if there is nobody to ask. */
+/**
+ * Shows the plan, and approves it if the user confirms or `--digest` matches. Returns false if there is no
+ * `--digest` and the user cannot be asked, or if this is a dry run.
+ */
 export async function decideOnPlan(
   rescue: Rescue,
   engine: Engine,
@@ -27,7 +30,8 @@ export async function decideOnPlan(
 ): Promise<boolean> {
   const { context, options, state: stored } = rescue;
   const { plan, digest = '', cluster } = state;
-  // An earlier approval did not reach the run, or its plan has changed.
+  // The run has changed nothing, so no repair is in progress. The state may still record one if an earlier
+  // approval did not reach the run, or if the plan has changed since.
   if (!mayHaveMadeChanges(state)) await stored.update({ isRepairing: false });
   const view = viewOf(context);
   const details = view.wide ? '' : renderIrreversible(state, view);
@@ -42,10 +46,9 @@ export async function decideOnPlan(
   delete options.digest;
   await confirmPlan(context, { cluster, risk: plan && riskOf(plan), digest, quoted, showsName: true });
   await approve(rescue, engine, run, state);
-  printNote(
-    context,
-    `\n${wrap('Approved. Keep this machine awake. If the command is interrupted, run it again: until then, nothing is finished or reverted.')}\n`,
-  );
+  const note =
+    'Approved. Keep this machine awake. If the command is interrupted, run it again: until then, nothing is finished or reverted.';
+  printNote(context, `\n${wrap(note)}\n`);
   return true;
 }
 
@@ -61,7 +64,8 @@ async function approve(
     defaultReason(state.digest ?? ''),
   ]);
   const { approved, isRepairing } = stored.record;
-  // Recorded first, so that a crash can never leave a running repair that the next command does not know about.
+  // Record the repair before sending the approval, so that the next command knows about it even after a
+  // crash.
   await stored.update({
     approved: [...new Set([...approved, run.runId])],
     isRepairing: true,
@@ -71,14 +75,18 @@ async function approve(
     await engine.lock.renew();
     await engine.gateway.respond(run, response);
   } catch (error) {
-    // After any other error, the approval may have arrived.
+    // Restore the state only if the approval certainly did not take effect. After any other error, the run
+    // may have received it.
     if (error instanceof RescueError || isFailure(error, 'RefusedByRun', 'NoRecovery'))
       await stored.update({ isRepairing });
     throw error;
   }
 }
 
-/** Shows a failed step, and sends the person's or `--resolve`'s decision. Returns false if there is none. */
+/**
+ * Shows a failed step, and sends the decision from `--resolve` or from a prompt. Returns false if there is no
+ * decision.
+ */
 export async function decideOnStep(
   rescue: Rescue,
   engine: Engine,
@@ -91,7 +99,8 @@ export async function decideOnStep(
   const given = options.resolve;
   delete options.resolve;
   const text = renderRun(state, viewOf(context));
-  // A second command would be refused while this one waits for the answer.
+  // At a prompt, show the choices without their commands. A second command would be refused while this one
+  // waits for the answer.
   showBeforePrompt(rescue, io.interactive, io.interactive ? text.replaceAll(/cpr resolve \S+ /g, '') : text);
   let action = choices.find((choice) => choice === given);
   if (given !== undefined && !action)
@@ -118,7 +127,10 @@ async function askForAction({ io }: Context, choices: ResolveAction[]): Promise<
   }
 }
 
-/** If no step has failed, `--resolve abort` aborts the repair. `skip` must not apply to a failure that nobody has seen. */
+/**
+ * Handles `--resolve` for a run that has no failed step. `abort` aborts the repair. `skip` is discarded, so
+ * that it cannot apply to a later failure that the user has not seen.
+ */
 export async function resolveInterruption(
   { context, options }: Rescue,
   engine: Engine,
@@ -137,14 +149,19 @@ export async function resolveInterruption(
   printNote(context, wrap(await engine.gateway.abort(run, request)));
 }
 
-/** Nobody is asked about something that went to a file, or that `-o json` hides. */
+/**
+ * Shows the text that a prompt refers to. If stdout is redirected or the format is not text, also prints it
+ * to stderr, so that the user sees what the question is about.
+ */
 function showBeforePrompt(rescue: Rescue, willAsk: boolean, text: string): void {
   const { context, advice } = rescue;
   show(rescue, text);
   if (willAsk && !(isText(context) && context.io.terminalOut)) context.io.err(`${advice.inText(text)}\n\n`);
 }
 
-/** The key belongs to this command and not to the person, so there is no statement to review and no prompt. */
+/**
+ * Signs a message without showing it or prompting, because the key belongs to this command, not to the user.
+ */
 async function sign<Message>(
   context: Context,
   { signer }: Engine,

@@ -18,10 +18,13 @@ export interface Engine {
   lock: HeldLock;
 }
 
-/** The worker runs in this process, so it is only late. An overloaded machine takes longer than the usual wait. */
+/**
+ * Waits longer than usual for the worker. It runs in this process, so a missing response means only that the
+ * machine is overloaded.
+ */
 const ownWorkerWait = { forMs: 60_000, everyMs: 250 };
 
-/** `stop` interrupts the rescue if the server exits. */
+/** Starts the embedded Temporal server and worker, and runs `work`. Aborts `stop` if the server exits. */
 export async function withEngine(
   rescue: Rescue,
   lock: HeldLock,
@@ -55,7 +58,8 @@ export async function withEngine(
     });
   } catch (error) {
     signal.throwIfAborted();
-    const what = `The embedded Temporal server ${working ? 'stopped' : 'could not be started'}: ${messageOf(error)}`;
+    const problem = working ? 'stopped' : 'could not be started';
+    const what = `The embedded Temporal server ${problem}: ${messageOf(error)}`;
     stop.abort(
       failure('RescueFailed', {
         what,

@@ -12,7 +12,10 @@ import { decideOnPlan, decideOnStep, resolveInterruption } from './decisions.ts'
 import type { Engine } from './engine.ts';
 import { hasFaultEnded, type Rescue, show } from './rescue-context.ts';
 
-/** Follows a run, and asks for its approval and about failed steps. Returns when it ends or a question is left open. */
+/**
+ * Follows a run, and asks the user to approve its plan and to decide on failed steps. Returns when the run
+ * ends, or when it needs an answer that is not available.
+ */
 export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Promise<RunState> {
   const { context, advice, options } = rescue;
   let latest: RunState | undefined;
@@ -35,7 +38,8 @@ export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Pr
       },
     );
     if (state.outcome) {
-      // They were meant for this run, even if it was resumed and did not need them.
+      // These options applied to this run. Remove them even if it did not use them, so that they cannot apply
+      // to the next run.
       delete options.digest;
       delete options.resolve;
       return finish(rescue, engine, run);

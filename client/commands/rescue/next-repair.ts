@@ -28,11 +28,14 @@ export interface Repair extends Pick<
   runbook: string;
   /** Identifies the finding to repair. Absent if the diagnosis did not choose the runbook. */
   fault?: string;
-  /** The IDs of the differences that the diagnosis blames. */
+  /** The IDs of the configuration differences that the diagnosis identified as the cause. */
   blamed?: string[];
 }
 
-/** Components that were waiting for the repaired one come back after their own backoff. */
+/**
+ * How long to wait after a repair. Components that depend on the repaired one recover only after their own
+ * backoff.
+ */
 const SETTLE_MS = 120_000;
 
 /** Diagnoses the cluster, shows the result, and returns what to repair next. */
@@ -42,7 +45,8 @@ export async function findNextRepair(
 ): Promise<Repair | undefined> {
   const { context, cluster, advice } = rescue;
   const { signal } = context.io;
-  // A blank machine has nothing to diagnose, and afterwards the masters are discovered again.
+  // A blank machine has nothing to diagnose, so a rebuild is the only repair. The caller then discovers the
+  // masters again.
   if (cluster.session.backup) return rescue.runs.length === 0 ? { runbook: rebuildRunbook } : undefined;
   // This rescue holds the lock, so no other run is making changes.
   const open = known({ runs: [], leaseWatched: false }, 'the lock on the masters');
@@ -50,10 +54,10 @@ export async function findNextRepair(
   const diagnosis = await showProgress(context, `Inspecting ${cluster.name}`, (report) =>
     poll(() => diagnoseCluster(cluster, { open, signal, timeoutMs }), {
       until: (result) => !(mayBeSettling || mayBeRestarting(result)) || isFinal(rescue, result),
-      onWait: ({ findings: [first] }) =>
-        report(
-          `Waiting up to ${formatDuration(settleMs)} for a change: ${first ? headlineOf(first) : 'incomplete checks'}`,
-        ),
+      onWait: ({ findings: [first] }) => {
+        const problem = first ? headlineOf(first) : 'incomplete checks';
+        report(`Waiting up to ${formatDuration(settleMs)} for a change: ${problem}`);
+      },
       everyMs: 5000,
       timeoutMs: settleMs,
       signal,
@@ -68,7 +72,10 @@ export async function findNextRepair(
   return repair;
 }
 
-/** A member that has only just failed shows its cause after its third restart, and a failing probe after a minute. */
+/**
+ * Returns whether the diagnosis may become more specific soon. The cause of an etcd member's failure is
+ * visible only after its third restart, and a failing probe only after a minute.
+ */
 function mayBeRestarting({ findings: [first], verdict, checks }: HealthCheckResult): boolean {
   const pods = checks?.find(({ name }) => name === 'static pods');
   return first?.code === 'EtcdMemberUnhealthy' || (verdict === 'inconclusive' && pods?.status === 'unknown');
@@ -78,13 +85,16 @@ function isFinal(rescue: Rescue, result: HealthCheckResult): boolean {
   return isHealthy(result) || hasDeadMaster(rescue) || chooseRepair(rescue, result) !== undefined;
 }
 
-/** As in `cpr recover`, a runbook's own inspection may find more than the diagnosis. */
+/**
+ * Chooses a related runbook if the diagnosis selects none. As in `cpr recover`, the runbook's own inspection
+ * may find more than the diagnosis did.
+ */
 function uncertainRepair(
   { options: { node }, runs }: Rescue,
   diagnosis: HealthCheckResult,
 ): Repair | undefined {
   const [first] = diagnosis.findings;
-  // Unreachable masters may have cost quorum, whatever is done about them.
+  // Ignore the manual fix for unreachable masters, because etcd may also have lost quorum.
   const hasManualFix = first?.fix !== undefined && first.code !== 'NodeUnreachable';
   if (runs.length > 0 || hasManualFix || isHealthy(diagnosis)) return undefined;
   const runbook = relatedRunbook(diagnosis, node);

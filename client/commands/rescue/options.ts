@@ -11,7 +11,7 @@ export const resolutions = ['retry', 'skip', 'abort', 'discard'] as const;
 export interface RescueOptions
   extends SshFlags, RestoreChoices, DifferenceChoices, ReplaceOptions, CopyOptions {
   backupKey?: string;
-  /** Not a flag: the value of `from`, once the rebuild is complete. */
+  /** The value of `from` after the rebuild is complete. This is not a command-line flag. */
   rebuiltFrom?: string;
   local?: boolean;
   prepare?: boolean;

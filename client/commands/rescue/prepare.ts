@@ -7,7 +7,7 @@ import { wrap } from '../../render/text.ts';
 import { printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
 
-/** `cpr rescue --prepare`. */
+/** Implements `cpr rescue --prepare`, which downloads the Temporal server for later use. */
 export async function prepareRescue(context: Context, hosts: string[]): Promise<ExitCode> {
   const { env, signal } = context.io;
   if (hosts.length > 0)

@@ -10,10 +10,16 @@ import { findNextRepair, type Repair } from './next-repair.ts';
 import { hasFaultEnded, type Rescue } from './rescue-context.ts';
 import { awaitReturnedMasters, discardGuardsIfAsked, settleWatchdogs } from './watchdogs.ts';
 
-/** After this time, a run's wait before planning may be about to expire. */
+/**
+ * How long a run that is still planning can be reused. After this time, its wait before planning may be about
+ * to expire.
+ */
 const REUSE_MS = 10 * 60_000;
 
-/** Resumes an interrupted repair or makes the `first`, then continues until one does not succeed or none applies. */
+/**
+ * Resumes an interrupted repair, or starts with `first`. Then runs further repairs until one does not succeed
+ * or no runbook applies.
+ */
 export function repairCluster(
   rescue: Rescue,
   lock: HeldLock,
@@ -45,7 +51,8 @@ function hasSucceeded({ outcome }: RunState): boolean {
 
 async function findNext(rescue: Rescue, engine: Engine): Promise<Repair | undefined> {
   const repair = await findNextRepair(rescue);
-  // A master's member can join only after its kubelet has been repaired.
+  // Run other repairs before waiting for a master that has returned, because its etcd member can join only
+  // after its kubelet is repaired.
   if (repair && !repair.runbook.startsWith('Etcd')) return repair;
   return (await awaitReturnedMasters(rescue, engine)) ? findNextRepair(rescue, true) : repair;
 }
@@ -62,7 +69,10 @@ async function resume(rescue: Rescue, engine: Engine): Promise<RunState> {
   return followRun(rescue, engine, run);
 }
 
-/** A run that was discarded or taken over. Until it ends, its watchdog keeps a temporary override in place. */
+/**
+ * Terminates an open run that was discarded or taken over. While that run is open, its watchdog keeps any
+ * temporary override in place.
+ */
 async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, client }: Engine): Promise<void> {
   const run = await gateway.newestRun(cluster.name);
   if (run?.status !== 'RUNNING' || run.runId === state.record.planned?.runId) return;
@@ -71,7 +81,10 @@ async function terminateAbandonedRun({ cluster, state }: Rescue, { gateway, clie
     .terminate('cpr rescue will not continue this run');
 }
 
-/** Leaves out the node of a diagnosis, because a later one may name the node that the run has since found by itself. */
+/**
+ * Identifies a request, so that a later command can reuse its run. The key omits a node that the diagnosis
+ * chose, because a later diagnosis may name a node that the run has already found by itself.
+ */
 export function requestKey({ options, cluster }: Rescue, repair: Repair): string {
   return JSON.stringify([
     repair.runbook,
@@ -82,7 +95,10 @@ export function requestKey({ options, cluster }: Rescue, repair: Repair): string
   ]);
 }
 
-/** Continues the run of a dry run or of a declined plan, which keeps its digest and does not repeat its wait. */
+/**
+ * Starts a run, or reuses the open run of an earlier dry run or unconfirmed plan. A reused run keeps its
+ * digest and does not repeat its wait before planning.
+ */
 async function openRun(rescue: Rescue, engine: Engine, repair: Repair): Promise<RunRef> {
   const { context, cluster, state } = rescue;
   const { gateway } = engine;

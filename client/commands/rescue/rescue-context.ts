@@ -16,13 +16,13 @@ export interface Rescue {
   advice: Advice;
   /** `digest` and `resolve` are removed when they have been used. */
   options: RescueOptions;
-  /** The latest diagnosis, unless a repair has outdated it. */
+  /** The latest diagnosis. It is cleared when a repair may have changed the cluster. */
   diagnosis?: HealthCheckResult | undefined;
   /** The last state of each run that was followed. */
   runs: { state: RunState; reportFile?: string }[];
   /** The `fault` of each repair that was started. A runbook can run again for another fault. */
   attempted: Set<string>;
-  /** What will not happen once the command has ended. */
+  /** Warnings about follow-up work that stops when the command exits, such as a watchdog. */
   unattended: string[];
 }
 
@@ -31,7 +31,7 @@ export function show({ context, advice }: Rescue, text: string): void {
   if (isText(context)) context.io.out(`${advice.inText(text)}\n\n`);
 }
 
-/** Whether the fault ended between the diagnosis and the last run's own inspection. */
+/** Returns whether the fault cleared between the diagnosis and the last run's own inspection. */
 export function hasFaultEnded({ attempted, runs }: Rescue): boolean {
   const { runbook = '', outcome } = runs.at(-1)?.state ?? {};
   const isDiagnosed = attempted.size > 0;

@@ -128,7 +128,8 @@ async function underLock(rescue: Rescue, stop: AbortController): Promise<void> {
     warn: (sentence) => printNote(context, `${wrap(sentence)}\n`),
   });
   lock.lost.addEventListener('abort', () => stop.abort(lock.lost.reason));
-  // Its watchdogs stay, because a master may still need fencing. They need a --resolve discard of their own.
+  // Discard the run, but keep its watchdogs, because a master may still need to be fenced. Discarding the
+  // watchdogs takes a second `--resolve discard`.
   const discardsRun = options.resolve === 'discard' && state.record.isRepairing;
   if (discardsRun) await state.update({ planned: undefined, isRepairing: false });
   const { isRepairing, isWatching } = state.record;

@@ -12,7 +12,9 @@ export function diagnosisLimit(timeoutMs = DEFAULT_TIMEOUT_MS): number {
   return timeoutMs === DEFAULT_TIMEOUT_MS ? raised(timeoutMs) : timeoutMs;
 }
 
-/** Raises every time limit in the proportion in which `--timeout` raises that of a diagnosis, and names slow masters. */
+/**
+ * Scales all time limits by the ratio of `--timeout` to its default, and prints a note for each slow master.
+ */
 export function allowForSlowMasters(context: Context, timeoutMs = DEFAULT_TIMEOUT_MS): Disposable {
   const named = new Set<string>();
   return useTimeLimits({
@@ -23,7 +25,7 @@ export function allowForSlowMasters(context: Context, timeoutMs = DEFAULT_TIMEOU
       const waiting =
         factor > 1 ? `Waiting up to ${factor} times as long as usual` : 'Waiting while it makes progress';
       const minutes = Math.max(5, 2 * factor) * DIAGNOSIS_MINUTES;
-      // Above the line that shows the elapsed time.
+      // Print the note above the live line that shows the elapsed time.
       liveLine(context.io, true).printAbove(
         wrap(`${node} is slow. ${waiting}. To wait longer, use --timeout ${minutes}m.`),
       );

@@ -13,7 +13,7 @@ function badUsage(what: string, next: string): Error {
   return failure('BadUsage', { what, next });
 }
 
-/** Before any connection is made. */
+/** Validates the options before any connection is made. */
 export function validateOptions(hosts: string[], options: RescueOptions): void {
   const { local, name, runbook, digest } = options;
   if (hosts.length === 0 && !local)
@@ -68,7 +68,7 @@ export function validateRebuildResume(
     );
 }
 
-/** Checks the options against what an earlier command left. */
+/** Checks that the options are consistent with the state that an earlier rescue saved. */
 export function validateResume(
   { isRepairing, isWatching, name }: RescueRecord,
   options: RescueOptions,

@@ -17,7 +17,10 @@ import { showWaiting } from '../../terminal/show-progress.ts';
 import type { Engine } from './engine.ts';
 import type { Rescue } from './rescue-context.ts';
 
-/** At a site, watchdogs outlive their run. Here they stop with the command, so each is either finished or reported. */
+/**
+ * With a permanent worker, watchdogs keep running after their run ends. In a rescue they stop when the
+ * command exits, so each one must either finish first or be reported to the user.
+ */
 
 const REVERT_MS = 20_000;
 const REJOIN_MS = 10 * 60_000;
@@ -41,7 +44,10 @@ async function guardedMasters(rescue: Rescue, engine: Engine): Promise<Record<'u
   return { unfenced, all: [...unfenced, ...states.flatMap(({ fenced }) => fenced)] };
 }
 
-/** If a master that missed a restore is back, lets OldMemberGuard fence and add it. Returns whether it has waited. */
+/**
+ * If a master that missed a restore is reachable again, waits for OldMemberGuard to fence it and add it to
+ * etcd. Returns whether it waited.
+ */
 export async function awaitReturnedMasters(rescue: Rescue, engine: Engine): Promise<boolean> {
   const { context, cluster, options } = rescue;
   const returned = async () =>
@@ -59,7 +65,7 @@ export async function awaitReturnedMasters(rescue: Rescue, engine: Engine): Prom
   return true;
 }
 
-/** For masters that will never return. */
+/** With `--resolve discard`, terminates each OldMemberGuard. This is for masters that will never return. */
 export async function discardGuardsIfAsked(rescue: Rescue, engine: Engine): Promise<void> {
   if (rescue.options.resolve !== 'discard') return;
   delete rescue.options.resolve;
@@ -99,14 +105,17 @@ export async function settleWatchdogs(rescue: Rescue, engine: Engine): Promise<v
   }
 }
 
-/** Returns the effect of an override that is still set. Its step fails when the run resumes, and can be retried. */
+/**
+ * Reverts a temporary override, and returns a description of its effect if it is still set. The step that
+ * needed the override fails when the run resumes, and can be retried.
+ */
 async function revertOverride(
   { context, cluster }: Rescue,
   { gateway, client }: Engine,
 ): Promise<string | undefined> {
   const id = watchdogId(cluster.name);
   if (!(await gateway.isOpen(id))) return undefined;
-  // Said first, because a second Ctrl-C exits at once.
+  // Print the warning before reverting, because a second Ctrl-C exits immediately.
   printNote(
     context,
     wrap(
@@ -114,7 +123,7 @@ async function revertOverride(
     ),
   );
   const watchdog = client.workflow.getHandle(id);
-  // It may have just finished.
+  // Ignore errors, because the watchdog may have just finished.
   await watchdog.signal(releasedSignal).catch(() => {});
   const last = await showWaiting(context, 'Reverting the temporary override', () =>
     poll(() => watchdog.query(overrideStateQuery), { until: isReverted, everyMs: 300, timeoutMs: REVERT_MS }),

@@ -41,7 +41,7 @@ export async function showRuns(context: Context, filter: RunFilter): Promise<voi
     );
 }
 
-/** Without asking a worker, a custom runbook is known only by its runs. */
+/** This command does not use a worker, so it recognizes a custom runbook only if that runbook has runs. */
 async function requireRunbook(gateway: Gateway, written: string | undefined): Promise<void> {
   const names: string[] = runbooks.map(({ name }) => name);
   if (written === undefined || names.includes(written)) return;
@@ -54,13 +54,19 @@ async function requireRunbook(gateway: Gateway, written: string | undefined): Pr
 
 const endOf = ({ closedAt }: RunSummary) => closedAt?.getTime() ?? Number.MAX_SAFE_INTEGER;
 
-/** Drops the run that closed first, so that an old open run is still listed. */
+/**
+ * Keeps the `limit` runs that closed most recently. Open runs take priority, so that an old one is still
+ * listed.
+ */
 function latest(runs: RunSummary[], limit: number): RunSummary[] {
   const kept = new Set(runs.toSorted((one, other) => endOf(other) - endOf(one)).slice(0, limit));
   return runs.filter((run) => kept.has(run));
 }
 
-/** The search attributes of a terminated run still say what it was doing. */
+/**
+ * Uses the workflow status unless the run is open or completed, because the search attributes of a terminated
+ * run still show its last phase.
+ */
 function stateOf({ status, incident = 'open', phase }: RunSummary): string {
   if (status !== 'RUNNING') return status === 'COMPLETED' ? incident : status.toLowerCase();
   return incident === 'open' && phase === 'waiting-for-approval' ? phase : incident;

@@ -133,11 +133,9 @@ function resultLines(
 ): string[] {
   const found = findings.length === 0 ? 'no faults' : findings.join(', ');
   const indent = ' '.repeat(7);
-  return [
-    wrap(found, indent, undefined, 'found  '),
-    ...(recovery === undefined ? [] : [wrap(withLocalTimes(recovery, now), indent)]),
-    ...(notProposed === undefined
-      ? []
-      : [wrap(`No recovery proposed: ${withLocalTimes(notProposed, now)}`, indent)]),
-  ];
+  const lines = [wrap(found, indent, undefined, 'found  ')];
+  if (recovery !== undefined) lines.push(wrap(withLocalTimes(recovery, now), indent));
+  if (notProposed !== undefined)
+    lines.push(wrap(`No recovery proposed: ${withLocalTimes(notProposed, now)}`, indent));
+  return lines;
 }

@@ -49,7 +49,10 @@ export async function runServe(context: Context, { listen }: { listen?: string }
   log.info('server stopped');
 }
 
-/** Always with a sign-in: behind a proxy, even a loopback address can be reached from anywhere. */
+/**
+ * The page always requires sign-in, because behind a proxy even a loopback address is reachable from
+ * anywhere.
+ */
 async function pageApi(inventory: Inventory, log: Logger): Promise<Api[]> {
   const { url, users } = inventory.approvalPage ?? {};
   if (url === undefined) return [];

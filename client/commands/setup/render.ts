@@ -13,22 +13,19 @@ export function renderCluster(
 ): string {
   const width = Math.max(...Object.keys(masters).map((name) => name.length));
   const checks = seen.healthChecks.map(({ kind, name }) => `${kind} ${name}`);
-  return [
+  const lines = [
     wrap(`${style.bold(cluster)} runs ${platform.describeRelease(seen.release)} at ${server}`),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
-    ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
-    ...(seen.managedBy ? ['', wrap(clusterApiNote)] : []),
-    ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys, platform)] : []),
-    ...(assumedUser === undefined ? [] : ['', wrapKeepingCode(userNote(cluster, assumedUser))]),
-    ...(skippedWorkers.length > 0
-      ? [
-          '',
-          wrap(
-            `Could not read the host key of ${shortListOf(skippedWorkers)}. Runbooks cannot repair a worker node until you run setup again and its key is recorded.`,
-          ),
-        ]
-      : []),
-  ].join('\n');
+  ];
+  if (checks.length > 0) lines.push(wrap(`Paused during a recovery: ${checks.join(', ')}`, '  '));
+  if (seen.managedBy) lines.push('', wrap(clusterApiNote));
+  if (hostKeys.length > 0) lines.push('', renderKeys(hostKeys, platform));
+  if (assumedUser !== undefined) lines.push('', wrapKeepingCode(userNote(cluster, assumedUser)));
+  if (skippedWorkers.length > 0) {
+    const note = `Could not read the host key of ${shortListOf(skippedWorkers)}. Runbooks cannot repair a worker node until you run setup again and its key is recorded.`;
+    lines.push('', wrap(note));
+  }
+  return lines.join('\n');
 }
 
 export function userNote(cluster: string, user: string): string {

@@ -43,7 +43,10 @@ export async function runSetup(context: Context, cluster: string, options: Setup
   }
 }
 
-/** For a new entry whose SSH settings the inventory does not determine. Flags take precedence. */
+/**
+ * Returns the SSH settings of an earlier rescue, as defaults for a new entry that inherits no SSH
+ * configuration. Flags take precedence.
+ */
 async function sshFromRescue(context: Context, authorities: string, cluster: string, inventory: string) {
   const { identity, ...ssh } = (await rescuedWith(context.io.env, authorities)) ?? {};
   if (
@@ -171,16 +174,17 @@ function renderEnd(
       labeled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
     ].join('\n');
   }
-  const next = [
-    ...keyNote,
-    ...(assumedUser === undefined ? [] : [userNote(cluster, assumedUser)]),
-    ...(approvals === 'none' ? [chooseApprovals] : []),
+  const reuseNote = mayHaveBackups ? ` ${reuseAdvice}` : '';
+  const next = [...keyNote];
+  if (assumedUser !== undefined) next.push(userNote(cluster, assumedUser));
+  if (approvals === 'none') next.push(chooseApprovals);
+  next.push(
     'Start or restart `cpr worker`: it reads the inventory only at startup.',
     `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,
     backupEveryMs === undefined
-      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.${mayHaveBackups ? ` ${reuseAdvice}` : ''}`
+      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.${reuseNote}`
       : `Run \`cpr snapshots create ${cluster}\` to take a backup now.`,
-  ];
+  );
   return [
     style.green(`${cluster} is set up: ${summary(steps)}.`),
     '',

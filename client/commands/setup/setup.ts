@@ -11,7 +11,7 @@ const everyOption = () =>
     '10s',
   );
 
-/** The inventory gets the duration as the user wrote it. */
+/** Validates a duration but returns it unparsed, so that the inventory contains it as the user wrote it. */
 function asWritten(duration: string): string {
   parseDurationArgument(duration, '1m');
   return duration;

@@ -37,7 +37,7 @@ export interface FoundCopies extends Disposable {
   where: string;
   /** Newest first. */
   copies: FoundCopy[];
-  /** The clusters in the locations that have no copy of this one. */
+  /** The other clusters that were found in locations that have no copy of this cluster. */
   otherClusters: string[];
 }
 
@@ -131,8 +131,9 @@ export function selectCopies(found: FoundCopies, run?: string): [FoundCopy, ...F
   const { cluster, where, copies } = found;
   const [first, ...others] = copies.filter(({ key }) => run === undefined || key.run === run);
   if (first) return [first, ...others];
+  const fromRun = run === undefined ? '' : ` from run ${run}`;
   throw failure('NoSnapshot', {
-    what: `No copy of ${cluster}${run === undefined ? '' : ` from run ${run}`} was found in ${where}.${otherClustersNote(found)}`,
+    what: `No copy of ${cluster}${fromRun} was found in ${where}.${otherClustersNote(found)}`,
     next: `Run \`cpr snapshots list ${cluster}\` on the worker's host, or name another location with --from.`,
   });
 }

@@ -8,7 +8,7 @@ import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { type FoundCopies, otherClustersNote } from './find-copies.ts';
 
-/** With the wrong permissions, every copy has the same fault. */
+/** Limits the list of reasons, because wrong permissions give every copy the same fault. */
 const MAX_REASONS = 3;
 
 export function renderCopies(found: FoundCopies, { now, wide }: View): string {
@@ -19,7 +19,7 @@ export function renderCopies(found: FoundCopies, { now, wide }: View): string {
   const rows = copies.map((copy) => {
     const { key, record, path } = copy;
     const content = record ? [String(record.revision), sizeOf(record.bytes)] : ['?', '?'];
-    // With the date in every row.
+    // Passing 0 as the current time includes the date in every row.
     const cells = [formatTime(key.time, 0), ...content, statusOf(copy), key.run];
     return wide ? cells.concat(record?.node ?? '?', path) : cells;
   });
@@ -34,7 +34,7 @@ export function renderCopies(found: FoundCopies, { now, wide }: View): string {
     faults.length > MAX_REASONS
       ? `\`cpr snapshots verify\` explains all ${faults.length} unusable copies.`
       : '',
-    // An unreadable copy may be a tested backup.
+    // Omit the summary if a copy is unreadable, because that copy may be the latest tested backup.
     copies.some(({ fault }) => fault?.status === 'unreadable') ? '' : `${describeBackups(latest, now)}.`,
   ]);
 }
@@ -59,8 +59,10 @@ export function renderBackup(result: BackupResult & { status: 'stored' }, { styl
   const { path, record, deleted, notDeleted } = result;
   const { test, rebuild } = record.backup!;
   const title = `${record.cluster}: backup ${record.run} is stored`;
+  const headline =
+    test.result === 'passed' ? style.green(`${title} and tested`) : style.yellow(`${title}, but untested`);
   return joinNonEmpty([
-    `${test.result === 'passed' ? style.green(`${title} and tested`) : style.yellow(`${title}, but untested`)}\n`,
+    `${headline}\n`,
     labeled('Snapshot', `Revision ${record.revision}, ${sizeOf(record.bytes)}, from ${record.node}.`, style),
     labeled(
       'Test',

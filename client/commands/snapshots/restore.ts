@@ -34,7 +34,10 @@ export interface RestoreOptions extends CopyOptions, RecoverOptions {
   identity: string;
 }
 
-/** Checks what it can before the snapshot leaves this machine, because it contains every Secret. */
+/**
+ * Restores a stored copy. The snapshot contains every Secret, so all possible checks run before it leaves
+ * this machine.
+ */
 export async function restoreCopy(
   context: Context,
   cluster: string,
@@ -56,7 +59,8 @@ export async function restoreCopy(
   printNote(context, wrap(`Using ${copy.record.run}: ${describeCopy(copy.record, context.io.now())}.`));
   const planned = { ...options, node, restore: { ...choices, snapshot: stagedPath(id) }, staged: { id } };
   const refused = await checkCluster(context, cluster, copy, planned);
-  // The run's refusal comes first: there is no point in making room on a healthy cluster.
+  // Report the run's refusal first, so that the user does not free disk space for a restore that would be
+  // refused.
   if (refused !== undefined) return refused;
   if (obstacle) throw obstacle;
   return stageAndStart(context, entry, copy, identities, planned);
@@ -71,7 +75,10 @@ async function makeWay(context: Context, cluster: string, options: RestoreOption
     : requireNoneOpen(gateway, cluster));
 }
 
-/** Plans in a dry run, from the copy's record. Unless that succeeds, prints the result and returns its exit code. */
+/**
+ * Plans the restore in a dry run, using only the copy's metadata. Returns undefined if planning succeeds.
+ * Otherwise, prints the result and returns its exit code.
+ */
 async function checkCluster(
   context: Context,
   cluster: string,
@@ -95,7 +102,7 @@ async function checkCluster(
       throw hasStopped ? failure(error.code, { ...error.text, next }) : error;
     },
   );
-  // A run has its outcome shortly before it releases the cluster's lock.
+  // Wait for the run to close, because it reports its outcome shortly before it releases the cluster's lock.
   await gateway.result(run);
   if (last.outcome?.status === 'dry-run') return undefined;
   if (last.outcome?.reason === 'NothingToRestore')
@@ -107,7 +114,10 @@ async function checkCluster(
   return printRun(context, gateway, run, last, planned);
 }
 
-/** Once the run has started, it removes the snapshot. Until then, this command does. */
+/**
+ * Sends the snapshot to the master and starts the run, which removes the snapshot when it ends. If the run
+ * does not start, this function removes it.
+ */
 async function stageAndStart(
   context: Context,
   entry: RealCluster,
@@ -142,7 +152,10 @@ async function stageAndStart(
   }
 }
 
-/** `obstacle`: why no master can take the snapshot. */
+/**
+ * Chooses the master that receives the snapshot. If none is suitable, `obstacle` is the error that explains
+ * why.
+ */
 async function chooseMaster(
   context: Context,
   entry: RealCluster,

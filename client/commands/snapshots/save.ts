@@ -56,7 +56,10 @@ export async function fetchCopy(
   await printResult(context, { data: { out, files, path: copy.path, ...copy.record }, text });
 }
 
-/** The files get their names only if `work` succeeds. Only their owner can read them, and none is overwritten. */
+/**
+ * Writes temporary files, and gives them their final names only if `work` succeeds. Only the owner can read
+ * them, and no existing file is overwritten.
+ */
 async function writeNewFiles(
   directory: string | undefined,
   work: (append: (path: string, bytes: Uint8Array) => Promise<void>) => Promise<void>,

@@ -31,7 +31,7 @@ function subcommand(parent: CprCommand, name: string): CprCommand {
   return parent.command(name).argument('<cluster>', 'Cluster name from the inventory');
 }
 
-/** `run`: the meaning of `--run`, if the command has it. */
+/** `run` is the help text for `--run`. Without it, that option is not added. */
 function addCopyOptions(command: CprCommand, run?: string): CprCommand {
   if (run !== undefined) command.option('--run <id>', run);
   return command

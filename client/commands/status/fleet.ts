@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { wasNotInspected } from '../../../domain/cluster/cost.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import {
   type HealthCheckResult,
   type HealthyCheck,
@@ -27,9 +28,9 @@ const CLUSTER_CONCURRENCY = 16;
 const TIMEOUT_MS = 20_000;
 
 /**
- * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster at
- * most, regardless of how many health checks have run. `brief`: a healthy cluster of a large fleet needs neither the
- * details of its check nor its closed recovery, and then takes no call.
+ * Reads the clusters in the inventory, plus those with an open recovery or a schedule. This takes at most a
+ * few calls per cluster, regardless of how many health checks have run. With `brief`, a healthy cluster in a
+ * large fleet takes no calls, because the details of its check and its closed recovery are omitted.
  */
 export async function readFleet(
   gateway: Gateway,
@@ -37,7 +38,7 @@ export async function readFleet(
   { brief }: { brief?: boolean } = {},
 ): Promise<Fleet> {
   const reader = createPartialReader(TIMEOUT_MS);
-  // What needs a worker is asked for while Temporal is still listing the schedules and checks.
+  // Start the requests that involve workers now, while Temporal is still listing the schedules and checks.
   const asking = gateway.missingWorkers([]);
   const servingKnown = gateway.missingWorkers(known);
   const listing = Promise.all([
@@ -80,7 +81,7 @@ async function readOpenRuns(gateway: Gateway, reader: PartialReader, asking: Pro
   return runs?.map((run) => [run.cluster, limit(() => readRun(gateway, run, workers))] as const);
 }
 
-/** Sets `noWorker` from the task queues, and returns all clusters that have it. */
+/** Sets `noWorker` on each cluster whose task queue has no worker, and returns those clusters. */
 async function markUnserved(
   gateway: Gateway,
   { isPartial, ...workers }: MissingWorkers,
@@ -93,7 +94,10 @@ async function markUnserved(
   return { ...workers, clusters: [...unserved] };
 }
 
-/** The clusters whose latest check has no result, oldest first. Only their queues are worth a call each. */
+/**
+ * Returns the clusters whose latest check has no result, oldest first. Checking a task queue takes one call,
+ * so a large fleet checks only the queues of these clusters.
+ */
 function overdue(clusters: ClusterStatus[], checks: Map<string, ClusterChecks>): string[] {
   const startOf = (cluster: string) => Date.parse(checks.get(cluster)?.lastAt ?? '') || 0;
   return clusters
@@ -115,7 +119,7 @@ function latestIfHealthy(
   return { ...check, healthy: true, findings: [] };
 }
 
-/** What the lists of the whole fleet say about a cluster. */
+/** The data about one cluster that comes from the fleet-wide lists. */
 interface Listed {
   open: ReturnType<typeof readRun> | undefined;
   checks: ClusterChecks | undefined;
@@ -144,8 +148,7 @@ async function readCluster(
     cluster,
     brake: pause,
     ...run,
-    ...(lastCheck ? { look: lastCheck } : {}),
-    ...(checks?.schedule ? { schedule: checks.schedule } : {}),
+    ...ifDefined({ look: lastCheck, schedule: checks?.schedule }),
   };
 }
 

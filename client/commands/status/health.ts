@@ -103,7 +103,8 @@ function rankOf(row: StatusRow): number {
   const { health, outage, run, look } = row;
   if (run?.status !== 'RUNNING')
     return outage === undefined ? worstFirst.indexOf(health) : rankOfOutage(outage);
-  // An open recovery shows that the fault remains, however old the check is. If no check saw it, it may be critical.
+  // An open recovery means that the fault remains, however old the check is. If no check found the fault,
+  // assume that it is critical.
   const lastSeen = look && apiOutageOf(look);
   if (lastSeen !== undefined) return rankOfOutage(lastSeen);
   return worstFirst.indexOf(
@@ -116,7 +117,7 @@ export function startOfFault({ outage, look, since }: StatusRow): string | undef
   return outage === undefined ? since : look?.outageSince;
 }
 
-/** "etcd has lost quorum (API down)". */
+/** Returns the cause and the outage, for example "etcd has lost quorum (API down)". */
 export function problemOf({ headline, outage }: StatusRow): string {
   return outage === undefined ? headline : `${headline} (${outage})`;
 }
@@ -130,7 +131,10 @@ export function needsPerson({ state }: ClusterStatus): boolean {
   return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined;
 }
 
-/** The check is older than the open recovery and did not see its fault, so it would understate it. */
+/**
+ * Returns whether the check is older than the open recovery and missed its fault. Showing such a check would
+ * make the cluster look healthier than it is.
+ */
 export function predatesOpenRun({ look, run }: ClusterStatus): boolean {
   if (run?.status !== 'RUNNING' || !look || Date.parse(look.at) >= run.startedAt.getTime()) return false;
   return severityOf(look) !== 'critical' && !look.findings.some((finding) => isFixedBy(run.runbook, finding));

@@ -28,8 +28,10 @@ export function renderCluster(row: StatusRow, view: View): string {
 function titleOf(row: StatusRow, now: number): string {
   const { cluster, health, headline, outage } = row;
   const since = startOfFault(row);
-  const state = `${health}${outage ? `, ${outage}` : ''}${since ? ` for ${formatAge(since, now)}` : ''}`;
-  return wrap(`${cluster}: ${state}${headline && ` (${withLocalTimes(headline, now)})`}`);
+  const state = outage ? `${health}, ${outage}` : health;
+  const duration = since ? ` for ${formatAge(since, now)}` : '';
+  const cause = headline && ` (${withLocalTimes(headline, now)})`;
+  return wrap(`${cluster}: ${state}${duration}${cause}`);
 }
 
 type Detail = [label: string, text: string | undefined];

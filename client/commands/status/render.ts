@@ -34,7 +34,10 @@ function renderRows(rows: readonly StatusRow[], view: View): string {
   return rows.length === 0 ? '' : [`${head}CLUSTER`, ...rows.map((row) => renderRow(row, view))].join('\n');
 }
 
-/** Healthy clusters, and all but the first few with each cause. A recovery or a pause is always shown. */
+/**
+ * Returns the groups of rows to hide: healthy clusters, and all but the first few clusters with each cause. A
+ * cluster with an open recovery or a pause is never hidden.
+ */
 function repetitions(rows: readonly StatusRow[]): StatusRow[][] {
   const idle = rows.filter(
     ({ run, brake, schedule }) => run?.status !== 'RUNNING' && brake.state === 'off' && !schedule?.paused,
@@ -47,7 +50,8 @@ function repetitions(rows: readonly StatusRow[]): StatusRow[][] {
 function describeHidden(groups: StatusRow[][]): string {
   const lines = groups.map((same) => {
     const { health, headline } = same[0]!;
-    return wrap(`${same.length} ${health}${headline && `: ${headline}`}`, '    ', PAGE_WIDTH, '  ');
+    const cause = headline && `: ${headline}`;
+    return wrap(`${same.length} ${health}${cause}`, '    ', PAGE_WIDTH, '  ');
   });
   return lines.length === 0 ? '' : ['Not shown (`cpr status -o wide` lists all):', ...lines].join('\n');
 }

@@ -47,7 +47,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
     : statusWithoutRun(context, gateway, status, print);
 }
 
-/** Adds what is shown with and without a run. */
+/** Prints a status, and adds the sections that are shown whether or not the cluster has a run. */
 type Print = (data: object, blocks: string[]) => Promise<void>;
 
 async function statusWithoutRun(
@@ -97,7 +97,7 @@ async function statusWithRun(
   );
   // The outcome of a finished recovery does not affect the exit code.
   if (state.outcome) return exitCodes.done;
-  // The run notices a pause only before its next step.
+  // Check the pause itself, because the run detects a pause only before its next step.
   return pause.state === 'on' ? exitCodes.waiting : runExitCode(state);
 }
 

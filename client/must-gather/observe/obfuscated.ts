@@ -12,8 +12,9 @@ const bracketedName = /\[(x+-ipv6-\d+-x+)\]/g;
 type Fields = Record<string, unknown>;
 
 /**
- * Makes an obfuscated must-gather usable. Members are matched with masters by address, so where all addresses are equal,
- * each is replaced by the name of its node. A changed address cannot be detected then.
+ * Makes an obfuscated must-gather usable. Members are matched with masters by address, so if obfuscation made
+ * all addresses equal, each one is replaced with the name of its node. An address change cannot be detected
+ * in that case.
  */
 export function resolveObfuscation(collected: Collected, damaged: (what: string) => void): void {
   const { etcd } = collected;
@@ -38,7 +39,7 @@ function renameInNodesAndMachines(collected: Collected): void {
 function renameInPods(collected: Collected): void {
   for (const { spec, status } of objectsOf(collected, 'Pod')) {
     rename(status?.podIPs, 'ip', spec?.nodeName);
-    // These list the addresses of all masters, which now say nothing.
+    // These variables list the addresses of all masters, which obfuscation has made identical.
     for (const variable of recordsIn(spec?.containers?.[0]?.env))
       if (placeholder.test(String(variable.value))) delete variable.value;
   }
@@ -76,8 +77,9 @@ function renameInResponses(etcd: Collected['etcd'], nodes: string[]): void {
 }
 
 /**
- * Health results have no member ID, and etcdctl lists them as they arrive. They can be attributed if they all agree, or
- * if as many failed as there are members without a status. Undefined otherwise.
+ * Assigns each health result to a member. The results have no member ID, and etcdctl lists them in the order
+ * in which they arrive. They can be assigned only if they all agree, or if the number of failures equals the
+ * number of members without a status. Otherwise, returns undefined.
  */
 function attributed(results: Fields[], members: Fields[], statuses: Fields[]): Fields[] | undefined {
   const started = members.filter(({ name }) => isNodeName(name));

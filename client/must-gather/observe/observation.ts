@@ -92,7 +92,10 @@ function observeFunctions(collected: Collected, at: string): ControlPlaneFunctio
 const revisioned =
   /^(?:(?:etcd|kubelet)-client|serving-cert|localhost-recovery-serving-certkey|.+-client-cert-key)$/;
 
-/** The operators rotate neither the copies for old revisions nor the certificates of removed masters. */
+/**
+ * Leaves out the copies for old revisions and the certificates of removed masters, because the operators do
+ * not rotate them.
+ */
 function secretsInUse(secrets: SecretObject[], collected: Collected): SecretObject[] {
   const names = secrets.map(({ metadata }) => metadata?.name ?? '');
   const masters = mastersIn(collected);

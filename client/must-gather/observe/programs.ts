@@ -68,7 +68,10 @@ export function observePrograms(
   };
 }
 
-/** Logs can be collected long before the must-gather ends. Unless all are stale, their newest line shows when. */
+/**
+ * Estimates when the logs were collected, which can be long before the must-gather ended. Uses the time of
+ * their newest line, unless all logs are stale.
+ */
 function logsCollectedMs({ containerLogs }: Collected, at: string): number {
   const recent = [...containerLogs.current.values()]
     .map(lastLineMs)
@@ -117,7 +120,7 @@ function parseContainer(
   };
 }
 
-/** The archive is not validated, and these numbers are printed. */
+/** Replaces anything other than a number, because the archive is not validated and the value is printed. */
 function integerOf(value: unknown): number {
   return typeof value === 'number' ? value : 0;
 }

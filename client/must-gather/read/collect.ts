@@ -150,7 +150,7 @@ export function dropUnusedFields(object: KubernetesObject): void {
   if (Array.isArray(metadata?.managedFields))
     for (const managed of metadata.managedFields) delete fieldsOf(managed)?.fieldsV1;
   if (object.kind === 'Node') delete fieldsOf(fields.status)?.images;
-  // Only the annotations of a Secret are read, which have a certificate's dates.
+  // Only a Secret's annotations are needed. They contain the validity dates of its certificate.
   if (object.kind === 'Secret') delete fields.data;
   const spec = fieldsOf(fields.spec);
   if (object.kind === 'Pod' && spec) fields.spec = neededOfPod(spec);

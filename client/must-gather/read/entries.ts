@@ -92,7 +92,8 @@ async function* untilDamaged(content: ArchivedFile['content'], path: string, { h
 /** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
 async function* filesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<ArchivedFile> {
   const read = createFileReader(watch, 0);
-  // No size is declared, because skipping a large file costs nothing here.
+  // Report a size of 0 so that the size limit does not apply: skipping a large file in a directory costs
+  // nothing.
   for await (const file of filesBelow(root, watch))
     yield { name: relative(root, file), changedMs: changedMsOf(file), size: 0, content: () => read(file) };
 }

@@ -25,7 +25,9 @@ export interface ReadHooks {
   progress: (bytes: number, of: number) => void;
   /** What could not be read, and why. */
   damaged: (what: string) => void;
-  /** The same for a file that another program can extract. `path` is empty for the outermost archive. */
+  /**
+   * Like `damaged`, for a file that another program can extract. `path` is empty for the outermost archive.
+   */
   unsupported: (path: string, error: UnsupportedFormat) => void;
 }
 

@@ -89,7 +89,10 @@ function containerLogRole(pod = '', component = '', instance = ''): FileRole {
   return { holds: 'container log', pod, component, instance } as FileRole;
 }
 
-/** The same for an Insights archive. Those in a must-gather's `insights-data` show earlier states of the cluster. */
+/**
+ * The data directory of an Insights archive. Archives in a must-gather's `insights-data` are excluded,
+ * because they show earlier states of the cluster.
+ */
 const insightsData = /^(?!(?:.*\/)?insights-data\/)(?:.*?\/)??(config\/.+)$/;
 
 const rolesByPattern: Rule[] = [

@@ -33,7 +33,10 @@ export interface AccessOptions {
 
 type Files = Parameters<typeof readPasskeys>[0];
 
-/** While a key's line and the revocation list stay the same, only `valid-before` and `valid-after` change the answer. */
+/**
+ * How long a result from ssh-keygen is cached. While a key's line and the revocation list stay the same, only
+ * `valid-before` and `valid-after` can change the result.
+ */
 const VERDICT_MS = 60_000;
 const CONCURRENCY = 8;
 
@@ -102,7 +105,10 @@ export function createAccess({ inventory, relyingParty, now, warn }: AccessOptio
   };
 }
 
-/** A fleet usually shares a few files. */
+/**
+ * Groups the clusters by their allowed-signers and revocation files, because a fleet usually shares a few of
+ * them.
+ */
 function groupByFiles({ clusters, approvalPage }: AccessOptions['inventory']) {
   const groups = new Map<string, { files: Files; clusters: string[] }>();
   for (const { name, approvers: files = approvalPage?.users } of Object.values(clusters)) {

@@ -11,10 +11,16 @@ export interface Session {
 }
 
 export interface Sessions {
-  /** A text to sign. It is not JSON, so its signature can never pass for a statement's. */
+  /**
+   * Returns a text to sign. It is not JSON, so its signature can never be used as the signature of a
+   * statement.
+   */
   newChallenge(): string;
   isOpenChallenge(text: string): boolean;
-  /** Spends the proof's challenge, and returns the `Set-Cookie` value. Undefined if it was spent already. */
+  /**
+   * Marks the proof's challenge as used, and returns the `Set-Cookie` value. Returns undefined if the
+   * challenge was already used.
+   */
   start(session: Session): string | undefined;
   find(cookies: string | undefined): Session | undefined;
   /** Returns the `Set-Cookie` value. */
@@ -22,10 +28,13 @@ export interface Sessions {
 }
 
 const CHALLENGE_MS = 5 * 60_000;
-/** An on-call shift. */
+/** A session lasts for one on-call shift. */
 const SESSION_MS = 12 * 60 * 60_000;
 
-/** Kept in memory. A challenge is stored only once it has been signed, so strangers cannot fill that memory. */
+/**
+ * Sessions are kept in memory. A challenge is stored only after it has been signed, so that unauthenticated
+ * clients cannot exhaust the memory.
+ */
 export function createSessions(origin: URL, now: () => number): Sessions {
   const secret = randomBytes(32);
   const seal = (text: string) => `${text} ${createHmac('sha256', secret).update(text).digest('base64url')}`;

@@ -16,7 +16,10 @@ import {
   sshSignature,
 } from './webauthn.ts';
 
-/** One request gets the options for the browser, and the next brings its result. */
+/**
+ * A sign-in takes two requests. The first gets the WebAuthn options for the browser, and the second sends the
+ * signed challenge.
+ */
 
 const signInBody = z.union([
   z.strictObject({ text: z.string().max(200), assertion: assertionSchema }),

@@ -46,7 +46,7 @@ export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: nu
 
 function pauseNotice({ brake }: StatusRow): Content {
   if (brake.state === 'off') return undefined;
-  // Why the state is unreadable can name hosts.
+  // Do not show why the state is unreadable, because the reason can contain host names.
   const text = brake.state === 'unknown' ? 'The pause state could not be read.' : pausedBy(brake);
   return notice(
     'paused',
@@ -90,7 +90,7 @@ function healthCheck(row: StatusRow, now: number): Html {
   const notes = findings.filter((one) => one.severity === 'info' && isCause(one));
   const results = { pass: 'Passed', fail: 'Failed', unknown: 'Unknown' };
   const all = checks.map(({ name, status, reason }) =>
-    fact(name, `${results[status]}${reason ? `: ${reason}` : ''}`),
+    fact(name, reason ? `${results[status]}: ${reason}` : results[status]),
   );
   return html`<section id="checks" class="panel">
     <h2>Last health check</h2>

@@ -47,7 +47,7 @@ export function clustersView({ rows, isIncomplete, at }: ClusterList, query: URL
   );
   const shown = found
     .filter(filters.get(show) ?? (() => true))
-    // A search for prod-1 must not bury it under prod-10 to prod-199.
+    // List an exact match first, so that prod-1 is not lost among prod-10 to prod-199.
     .sort((one, other) => Number(other.cluster === q) - Number(one.cluster === q));
   const pages = Math.max(1, Math.ceil(shown.length / PAGE_SIZE));
   const page = Math.min(pages, Math.max(1, Math.trunc(Number(query.get('page'))) || 1));

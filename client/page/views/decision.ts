@@ -8,7 +8,10 @@ import { type Content, type Html, html } from './html.ts';
 import { formError, withCode } from './layout.ts';
 import { signInForm } from './passkeys.ts';
 
-/** Who is looking. Without a sign-in, which is possible only on loopback, `name` is only a suggestion. */
+/**
+ * The user who is viewing the page. Without a sign-in, which is possible only on loopback, `name` is only a
+ * suggestion.
+ */
 export interface Decider {
   name: string;
   isSignedIn: boolean;
@@ -17,8 +20,9 @@ export interface Decider {
 }
 
 /**
- * The form for what the run is waiting for. It contains nothing that changes with time, because the script would then
- * replace it while someone is typing. `data-request` lets the script notice that the question has changed.
+ * The form for the decision that the run is waiting for. It contains nothing that changes with time, because
+ * the script would then replace it while someone is typing. The script uses `data-request` to detect that the
+ * run is waiting for a different decision.
  */
 export function decisionForm(state: RunState, decider: Decider): Content {
   const { outcome, blocked, gate, phase } = state;
@@ -49,7 +53,8 @@ function form({ approvals }: RunState, { name, isSignedIn }: Decider, nonce: str
   if (approvals === 'signed' && !isSignedIn) return signInForm();
   const nameField = html`<label for="by">Your name</label>
     <input id="by" name="by" value="${name}" required maxlength="200" autocapitalize="none" />`;
-  // Enter in a field presses the first button. That one is disabled, so every decision takes its own button.
+  // Pressing Enter in a field activates the first button. That button is disabled, so that a decision always
+  // requires an explicit click.
   return html`<form data-action="decide">
     <button hidden disabled></button>
     <input type="hidden" name="nonce" value="${nonce}" />
@@ -86,7 +91,7 @@ function approvalFields(
 function resolveFields(state: RunState, { choices, skipMeans }: BlockedStep): Html {
   const effects = {
     retry: 'Runs the failed step again.',
-    skip: `Skips this step${skipMeans ? `: ${skipMeans.replace(/\.$/, '')}` : ''}.`,
+    skip: skipMeans ? `Skips this step: ${skipMeans.replace(/\.$/, '')}.` : 'Skips this step.',
     abort: abortEffect(state),
   };
   const kinds = { retry: 'primary', skip: '', abort: 'danger' };

@@ -22,7 +22,8 @@ export function findingSections(check: HealthCheckResult, row: StatusRow, now: n
   const faults = check.findings.filter((one) => isCause(one) && one.severity !== 'info');
   const first = primaryFault(check, faults);
   if (!first) return undefined;
-  // Such a result has the finding of an unreachable API, but says nothing about the cluster.
+  // A check that could not inspect the cluster reports an unreachable API, but that says nothing about the
+  // cluster's health.
   if (wasNotInspected(check))
     return notice(
       'not-inspected',
@@ -78,7 +79,8 @@ function nextStep(fault: Finding, check: HealthCheckResult, { run, state }: Stat
   if (run?.status === 'RUNNING') {
     const isCovered =
       run.runbook === remedy.runbook && [remedy.target, run.cluster].includes(state?.node ?? run.cluster);
-    return `${purpose} ${isCovered ? 'Continue with the open recovery.' : 'The open recovery must end first.'}`;
+    const advice = isCovered ? 'Continue with the open recovery.' : 'The open recovery must end first.';
+    return `${purpose} ${advice}`;
   }
   return [
     check.notProposed && html`<p>No recovery was proposed: ${prose(check.notProposed, now)}</p>`,

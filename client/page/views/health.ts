@@ -31,7 +31,7 @@ export function lastingHealth(row: StatusRow, now: number): Html {
   >`;
 }
 
-/** A sentence of the diagnosis. */
+/** Formats a sentence from the diagnosis, with local times and inline code. */
 export function prose(text: string, now: number): Content {
   return withCode(plain(withLocalTimes(text, now), 1000));
 }
@@ -58,8 +58,8 @@ export const incompleteNotice = notice(
 type Check = Checked & Pick<HealthCheckResult, 'backups'>;
 
 /**
- * `isFinal`: the check at the end of a run. `isOutdated` removes the green, which would say that a part is healthy now.
- * `isCompact`: of the figures, a phone gets only the quorum.
+ * Set `isFinal` for the check at the end of a run. `isOutdated` removes the green color, which would suggest
+ * that a component is healthy now. With `isCompact`, the quorum is the only figure that a phone shows.
  */
 export function overviewSection(
   check: Check,

@@ -10,7 +10,10 @@ export interface View {
   sections: Content;
   /** How often the script reloads the sections. */
   refreshMs?: number | undefined;
-  /** The view stands in for one that is unavailable. An open page then keeps its content, and shows `#error p`. */
+  /**
+   * The view replaces one that is unavailable. A page that is already open keeps its content, and shows the
+   * text of `#error p`.
+   */
   isFallback?: true;
 }
 

@@ -40,7 +40,10 @@ export interface RunDetails {
   successor?: RunSummary | undefined;
 }
 
-/** What the reader must act on comes first, and everything that an approval covers is above its button or one tap away. */
+/**
+ * Whatever needs the user's action comes first. Everything that an approval covers is above the approval
+ * button, or in a section that can be expanded.
+ */
 export function runView(run: RunDetails, decider: Decider, now: number): View {
   const { state, report, webUi, noWorker, successor } = run;
   const { cluster, outcome } = state;
@@ -130,7 +133,7 @@ function endedSections({ state, report, path, successor }: RunDetails, now: numb
 
 function summary({ plan, verdict, phase }: RunState): Html {
   if (!plan) return html`<p id="summary">${verdict?.because ?? 'There is no plan yet.'}</p>`;
-  // An approver reads the impact directly above the buttons instead.
+  // While the run is waiting for approval, the impact is shown directly above the buttons instead.
   const { problem, plan: planned, impact } = summaryOf(plan);
   return html`<section id="summary" class="panel">
     <dl class="facts">
@@ -180,7 +183,10 @@ function failedStep({ blocked, plan }: RunState): Content {
   );
 }
 
-/** A run notices a pause only before a change, but an approver should know of it earlier. */
+/**
+ * A run detects a pause only before its next change, so this also uses the pause itself to tell the approver
+ * earlier.
+ */
 function pauseNotice({ state, pause }: RunDetails): Content {
   const paused = state.paused ?? (pause.state === 'on' ? pause.brake : undefined);
   if (!paused) return undefined;

@@ -8,7 +8,10 @@ import { type Content, type Html, html } from './html.ts';
 import { folded, notice, type Tone } from './layout.ts';
 import { markdown } from './markdown.ts';
 
-/** The impact and each irreversible step. The exact changes, which `cpr approve` prints before it asks, are one tap away. */
+/**
+ * Shows the impact and each irreversible step. The exact changes, which `cpr approve` prints before it
+ * prompts, are in a collapsed section.
+ */
 export function dangerousSteps(plan: Plan, tone: Tone, now: number): Html {
   const { impact } = summaryOf(plan, now);
   const impactText = impact !== '' && html`<p><strong>Impact.</strong> ${impact}</p>`;
@@ -60,8 +63,9 @@ export function stepList(state: RunState, now: number): Content {
   if (steps.length === 0) return undefined;
   const done = steps.filter((step) => finished.includes(step.state)).length;
   const hasStarted = steps.some((step) => step.state !== 'pending');
+  const heading = hasStarted ? `${done} of ${steps.length} steps done` : 'Steps';
   return html`<section id="steps" class="panel">
-    <h2>${hasStarted ? `${done} of ${steps.length} steps done` : 'Steps'}</h2>
+    <h2>${heading}</h2>
     ${hasStarted && !outcome && html`<progress aria-label="Steps done" max="${steps.length}" value="${done}"></progress>`}
     <ol class="steps">
       ${steps.map((step) => stepItem(state, step, outcome ? Date.parse(outcome.endedAt) : now))}

@@ -37,7 +37,8 @@ export function renderPlanOf(state: RunState, view: View): string {
 /** Long lines continue on the next one, because the difference may be at their end. */
 function renderDiff(plan: Plan, { style }: Pick<View, 'style'>): string[] {
   const lines = diffLines(plan).map((line) => {
-    const text = `  ${(line.match(new RegExp(`.{1,${PAGE_WIDTH - 4}}`, 'gu')) ?? []).join('\n    ')}`;
+    const parts = line.match(new RegExp(`.{1,${PAGE_WIDTH - 4}}`, 'gu')) ?? [];
+    const text = `  ${parts.join('\n    ')}`;
     if (line.startsWith('-')) return style.red(text);
     return line.startsWith('+') ? style.green(text) : text;
   });
@@ -65,7 +66,8 @@ export function abortText({ steps }: Plan): string {
   const noReturn = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
   if (noReturn < 1) return '';
   const isFullyReversible = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
-  return `Until step ${noReturn + 1} starts, an abort rolls back all ${isFullyReversible ? '' : 'other '}changes.`;
+  const changes = isFullyReversible ? 'all changes' : 'all other changes';
+  return `Until step ${noReturn + 1} starts, an abort rolls back ${changes}.`;
 }
 
 /** The full details of the irreversible steps, shown before approval. */
@@ -127,10 +129,10 @@ const WIDE_PAGE = 100;
 export function renderApprovalRequest(state: RunState, view: View): string {
   const { gate, cluster, digest = '' } = state;
   if (!gate) return '';
-  const detailLinks = [
-    ...(view.wide ? [] : [`  cpr status ${cluster} -o wide`]),
-    ...(view.page === undefined ? [] : [`  ${view.page}`]),
-  ];
+  const detailLinks: string[] = [];
+  if (!view.wide) detailLinks.push(`  cpr status ${cluster} -o wide`);
+  if (view.page !== undefined) detailLinks.push(`  ${view.page}`);
+  if (detailLinks.length > 0) detailLinks.unshift(`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`);
   return [
     ...renderDrift(state, view),
     view.style.bold(
@@ -141,9 +143,7 @@ export function renderApprovalRequest(state: RunState, view: View): string {
     ...gate.votes.map((response) => wrap(approvalLine(response), '    ', undefined, '  ')),
     `  cpr approve ${cluster}`,
     `  cpr reject ${cluster} --reason '…'`,
-    ...(detailLinks.length === 0
-      ? []
-      : [`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...detailLinks]),
+    ...detailLinks,
   ].join('\n');
 }
 
@@ -164,7 +164,8 @@ const pastTense = { approve: 'Approved', reject: 'Rejected', withdraw: 'Withdraw
 
 function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResponse): string {
   const who = proof ? `${by} (${proof.key})` : `${by} (not signed)`;
-  return `${pastTense[decision]} by ${who}${withdrawnAt === undefined ? '' : ', later withdrawn'}: ${reason}`;
+  const withdrawn = withdrawnAt === undefined ? '' : ', later withdrawn';
+  return `${pastTense[decision]} by ${who}${withdrawn}: ${reason}`;
 }
 
 /** How this plan differs from the previous one. */

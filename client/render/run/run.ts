@@ -123,7 +123,8 @@ function planningWaitOf({ verdict, phase }: RunState): Wait | undefined {
 function describeWait({ until }: Wait, now: number): string {
   if (until === undefined) return 'waiting before planning';
   const leftMs = Date.parse(until) - now;
-  return `waiting to confirm the fault, ${leftMs >= 1000 ? `${formatDuration(leftMs)} left` : 'until the next check'}`;
+  const remaining = leftMs >= 1000 ? `${formatDuration(leftMs)} left` : 'until the next check';
+  return `waiting to confirm the fault, ${remaining}`;
 }
 
 function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
@@ -131,17 +132,13 @@ function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
   const { now, style, hidesReport } = view;
   const { owed, handOver, status } = outcome;
   const approvers = status === 'terminated' && approvedBy(state);
-  return [
-    wrap(withLocalTimes(endOf(state), now)),
-    '',
-    ...(approvers ? [labeled('Approvers', approvers, style)] : []),
-    ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
-    ...(owed ? [labeled('Follow-up', `${asSentence(owed.what)} Tracked by ${owed.keptBy}.`, style)] : []),
-    ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
-    hidesReport ? '' : labeled('Report', '', style, [`cpr report ${state.cluster}`]),
-  ]
-    .join('\n')
-    .trimEnd();
+  const lines = [wrap(withLocalTimes(endOf(state), now)), ''];
+  if (approvers) lines.push(labeled('Approvers', approvers, style));
+  if (status !== 'healed') lines.push(labeled('Done', doneOf(state) ?? '', style));
+  if (owed) lines.push(labeled('Follow-up', `${asSentence(owed.what)} Tracked by ${owed.keptBy}.`, style));
+  if (handOver !== undefined) lines.push(labeled('Next', handOver, style));
+  if (!hidesReport) lines.push(labeled('Report', '', style, [`cpr report ${state.cluster}`]));
+  return lines.join('\n').trimEnd();
 }
 
 /** Why a recovery was refused or stopped, and what to do instead; with `wide`, also the evidence. */

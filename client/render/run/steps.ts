@@ -8,7 +8,7 @@ import type { View } from '../view.ts';
 /** Aligns text with a step's title, after the mark and number. */
 export const INDENT = ' '.repeat(7);
 
-/** " ! 4  ". */
+/** Returns the prefix of a step's line, such as " ! 4  ". */
 export function stepStart(mark: string, number: number): string {
   return ` ${mark} ${String(number).padStart(2)}  `;
 }

@@ -63,7 +63,10 @@ export function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
 }
 
-/** Hashes of the public keys in a CA bundle. Unlike the certificates' own, they survive a renewal. */
+/**
+ * Hashes of the public keys in a CA bundle. Unlike certificate fingerprints, they stay the same after a
+ * renewal.
+ */
 export function authoritiesIn(bundle: string): string[] {
   return (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
     try {
@@ -74,13 +77,16 @@ export function authoritiesIn(bundle: string): string[] {
   });
 }
 
-/** The endpoint as the master reaches it, because this machine often cannot. */
+/** Connects to the API endpoint through the master, because this machine often cannot reach it directly. */
 export function targetThrough(login: Login, { server, tls }: Credential): ApiTarget {
   const agent = new DialedAgent(() => login.dial(hostOf(server), Number(server.port || 443)));
   return { server: server.origin, tls, agent, close: () => agent.destroy() };
 }
 
-/** For use outside the cluster, where neither OpenShift's internal name nor Kubespray's loopback address works. */
+/**
+ * Builds a kubeconfig for use outside the cluster. Replaces OpenShift's internal name and Kubespray's
+ * loopback address, which work only inside it.
+ */
 export function kubeconfigText(name: string, { server, tls }: Credential, master: string): string {
   const url = server.origin
     .replace('//api-int.', '//api.')

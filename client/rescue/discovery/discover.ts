@@ -36,8 +36,8 @@ const API_TIMEOUT_MS = 2000;
 const roles = ['control-plane', 'master', 'arbiter'];
 
 /**
- * Finds the masters from one or more of them. `recall` returns those of an interrupted repair, which may have removed
- * them from etcd and stopped the API.
+ * Finds all masters, starting from one or more of them. `recall` returns the masters that an interrupted
+ * repair recorded, because that repair may have removed them from etcd and stopped the API.
  */
 export async function discover(
   routes: Route[],
@@ -97,7 +97,10 @@ export async function discover(
   };
 }
 
-/** Without a complete list, a host that may be a master counts as one, because an extra one can only prevent a repair. */
+/**
+ * If the list of masters is incomplete, a host that may be a master counts as one. This is safe, because an
+ * extra master can only prevent a repair.
+ */
 function unlistedMasters(
   listed: NodeAddress[],
   namedButDown: string[],
@@ -118,7 +121,7 @@ async function inspectNamed(routes: Route[], context: LoginContext) {
   const errors = results.flatMap((result): unknown[] =>
     result.status === 'rejected' ? [result.reason] : [],
   );
-  // A master that is down is a fault to diagnose. Anything else is for the person to correct first.
+  // A master that is down is a fault to diagnose. The user must correct any other error first.
   const fatal = errors.find((error) => !(error instanceof RescueError && error.code === 'RescueFailed'));
   if (fatal !== undefined || !machines[0]) throw fatal ?? errors[0];
   const first = machines.find(({ role }) => role === 'master') ?? machines[0];
@@ -134,7 +137,10 @@ export function describeLoginFailure(error: unknown): string {
   return isCorrectable ? `${error.message} ${error.next}` : messageOf(error);
 }
 
-/** Possible peers are tried only if the list is suspiciously short, because their addresses may have new owners. */
+/**
+ * Returns the nodes to try next. Possible peers are tried only if fewer than three masters are listed,
+ * because their addresses may now belong to other machines.
+ */
 function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[] {
   const listed = listedMasters(reached, registered);
   // After an address change, a master's own member is still listed at the old address.
@@ -153,7 +159,10 @@ function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[
   );
 }
 
-/** Empty if the API is down, as it usually is. Its cache responds even without etcd. */
+/**
+ * Returns an empty list if the API is down, which is common in a rescue. Reads from the API server's cache,
+ * which responds even without etcd.
+ */
 async function listMasterNodes(machines: Machine[], signal: AbortSignal): Promise<NodeObject[]> {
   const best = bestCredential(machines);
   if (!best) return [];

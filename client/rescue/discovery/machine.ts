@@ -22,18 +22,18 @@ export interface NodeAddress {
   address: string;
 }
 
-/** What a machine says about itself. */
+/** The facts that were collected from a machine. */
 export interface Machine {
   login: Login;
   name: string;
-  /** Differs between clones. */
+  /** Identifies the machine. A clone has a different ID. */
   id: string;
   role: 'master' | 'worker' | 'none';
   /** Meaningless if the role is `none`. */
   platformName: PlatformName;
   addresses: string[];
   apiPort: number;
-  /** Identify the cluster. Empty if no kubeconfig is readable. */
+  /** Hashes of the CA public keys, which identify the cluster. Empty if no kubeconfig is readable. */
   authorities: string[];
   /** The API server that the kubelet uses. */
   server: string | undefined;
@@ -46,7 +46,10 @@ export interface Machine {
   externalEtcd: string[];
 }
 
-/** Tries each platform, `likely` first. Under the wrong one, the script refuses or finds no files. */
+/**
+ * Tries each platform, starting with `likely`. For the wrong platform, the script refuses to run or finds no
+ * files.
+ */
 export async function inspectMachine(
   login: Login,
   signal: AbortSignal,
@@ -117,7 +120,10 @@ function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
   };
 }
 
-/** If the kubelet's certificate and etcd agree on a name, another hostname is a fault, and not the node's name. */
+/**
+ * Returns the node name if the kubelet's certificate and etcd agree on it. It takes precedence over the
+ * hostname, because a different hostname is then a fault.
+ */
 function registeredName(
   subject: string,
   addresses: string[],

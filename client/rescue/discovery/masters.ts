@@ -15,7 +15,8 @@ export function listedMasters(reached: Machine[], registered: NodeAddress[]): No
   const [newest] = reached
     .flatMap(({ database }) => database ?? [])
     .toSorted((one, other) => other.revision - one.revision);
-  // With three or five Nodes, a member without one is left over from a replaced master, which the diagnosis reports.
+  // If three, or at least five, Nodes are registered, the list is complete. A member without a Node is then
+  // left over from a replaced master, which the diagnosis reports.
   const { size } = new Set(registered.map(({ name }) => name));
   const isComplete = size === 3 || size >= 5;
   return distinct([...registered, ...(isComplete ? [] : (newest?.members ?? []))]);
@@ -74,7 +75,10 @@ export function requireOneCluster(first: Machine, named: Machine[], registered: 
   }
 }
 
-/** A copy of a master, made to try a repair, still lists the masters of the original cluster and has its CA. */
+/**
+ * Refuses machines that may be copies of masters. A copy that was made to test a repair still lists the
+ * masters of the original cluster and has its CA.
+ */
 export function requireOriginal(named: Machine[], listed: NodeAddress[]): void {
   const moved = named.map((machine) =>
     listed.find(
@@ -112,11 +116,16 @@ function notAMaster({ login, name, role, server }: Machine): RescueError {
   const host = labelOf(login.route);
   const who = host === name ? name : `${host} (${name})`;
   const hint = server === undefined ? '' : ` Its kubelet uses the API at ${server}.`;
+  const next = 'Name a master (a control plane node) instead: `cpr rescue user@master`.';
+  if (role === 'none')
+    return new RescueError(
+      'RescueRefused',
+      `No kubeadm or OpenShift installation was found on ${who}.`,
+      `${next} If none is left, add \`--from BACKUP --backup-key FILE\` to rebuild a kubeadm control plane on this machine.`,
+    );
   return new RescueError(
     'RescueRefused',
-    role === 'none'
-      ? `No kubeadm or OpenShift installation was found on ${who}.`
-      : `${who} is a worker node: it has no control plane manifests.${hint}`,
-    `Name a master (a control plane node) instead: \`cpr rescue user@master\`.${role === 'none' ? ' If none is left, add `--from BACKUP --backup-key FILE` to rebuild a kubeadm control plane on this machine.' : ''}`,
+    `${who} is a worker node: it has no control plane manifests.${hint}`,
+    next,
   );
 }

@@ -8,7 +8,10 @@ import type { Discovery } from './discover.ts';
 import { inspectMachine, type Machine } from './machine.ts';
 import { mastersOf } from './masters.ts';
 
-/** Logs in to a machine that is not part of the cluster yet, by default as on the master `known`. */
+/**
+ * Logs in to a machine that is not part of the cluster yet. The SSH settings default to those of the master
+ * `known`.
+ */
 export async function reachNewMachine(
   known: Machine,
   destination: string,
@@ -21,8 +24,9 @@ export async function reachNewMachine(
 }
 
 /**
- * Connects while the person can still confirm a host key. If the old master's member and Node are already gone, only an
- * even number of masters shows that one is missing.
+ * Connects to the replacement machine now, while the user can still confirm its host key. Also adds the old
+ * master to the list if the number of masters is even. Once its member and Node are gone, that is the only
+ * sign that a master is missing.
  */
 export async function addReplacement(
   { first, masters }: Discovery,

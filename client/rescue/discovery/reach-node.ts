@@ -6,10 +6,16 @@ import { labelOf, type Route, routesToNode } from '../ssh/routes.ts';
 import { inspectMachine, type Machine, type NodeAddress, sharesAuthority } from './machine.ts';
 import { combineReasons, connectFrom, reasonOf } from './unreachable.ts';
 
-/** After this delay the next route is tried too, because a private address only times out. */
+/**
+ * The delay before the next route is also tried. A connection to a private address does not fail until it
+ * times out.
+ */
 const HEAD_START_MS = 700;
 
-/** Logs in to another node of `known`'s cluster. Private addresses and names such as master-1 are not unique. */
+/**
+ * Logs in to another node of `known`'s cluster, and verifies its identity, because private addresses and
+ * names such as master-1 are not unique.
+ */
 export async function reachNode(known: Machine, node: NodeAddress, context: LoginContext): Promise<Machine> {
   const { signal, terminal, needsReason } = context;
   const routes = await routesToNode(known.login, node);
@@ -26,7 +32,8 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
     return inspection;
   };
   const found = new AbortController();
-  // Without the sudo password: if this node has another, each route would add a failed try.
+  // Do not send the sudo password yet. If this node has a different one, each route would count as a failed
+  // attempt.
   const quietly = { sudo: {}, needsReason, signal: AbortSignal.any([signal, found.signal]) };
   const attempts = routes.map(async (route, index) => {
     await sleep(index * HEAD_START_MS, quietly.signal);
@@ -46,12 +53,12 @@ export async function reachNode(known: Machine, node: NodeAddress, context: Logi
     try {
       return await attempt(route, context);
     } catch (error) {
-      // Only a wrong machine is a reason to ask again.
+      // Try the next route, which prompts again, only if this one led to the wrong machine.
       if (!isRefusal(error)) throw error;
       result.push(error);
     }
   }
-  // These say more than a timeout on another route.
+  // A refusal or an authentication error is more informative than a timeout on another route.
   const error = result.find(isRefusal) ?? result.find(needsPerson) ?? result[0]!;
   const direct = result.filter((_, index) => !routes[index]?.options?.['ProxyCommand']);
   let reason = combineReasons({ all: [error, ...result], direct });
@@ -69,7 +76,8 @@ function isExpected(machine: Machine, known: Machine, { name, address }: NodeAdd
   if (machine.name === known.name) return false;
   const [hasName, hasAddress] = [machine.name === name, machine.addresses.includes(address)];
   if (machine.authorities.length === 0) return hasName && hasAddress;
-  // Its etcd data shows that a master whose address has changed is the same one.
+  // If the master's address has changed, its etcd data still has the old address, which confirms its
+  // identity.
   const knowsCluster = machine.possiblePeers.includes(address);
   return sharesAuthority(machine, known) && (hasAddress || (hasName && knowsCluster));
 }

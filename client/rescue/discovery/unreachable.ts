@@ -10,14 +10,18 @@ export interface Unreachable {
   reason: FailureReason;
 }
 
-/** An error without a reason came after the login, such as from sudo or from another machine at that address. */
+/**
+ * An error without a reason occurred after the login, for example in sudo or because another machine has that
+ * address.
+ */
 export function reasonOf(error: unknown): FailureReason {
   return classificationOfError(error).reason ?? 'ConnectionFailed';
 }
 
 /**
- * Combines the errors of all routes to a node. A response on any route counts. The route through a master never shows
- * silence, because its shared connection does not say why it could not forward a port.
+ * Combines the errors of all routes to a node. A response on any route takes precedence. Only direct routes
+ * can establish `NoResponse`, because the shared connection through a master does not report why it could not
+ * forward a port.
  */
 export function combineReasons(errors: { all: Error[]; direct: Error[] }): FailureReason {
   const response = errors.all
@@ -31,7 +35,9 @@ export function combineReasons(errors: { all: Error[]; direct: Error[] }): Failu
 
 const TIMEOUT_EXIT_CODE = 124;
 
-/** Has a master connect to the node's SSH port, if a proxy hides the result on the other routes. */
+/**
+ * Tests the node's SSH port from a master. This is needed if a proxy hides the result on the other routes.
+ */
 export async function connectFrom(
   login: Login,
   address: string,

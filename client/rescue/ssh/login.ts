@@ -47,7 +47,10 @@ export interface Terminal {
 const limits = { timeoutMs: 60_000, stdoutBytes: 1_000_000 };
 const IDENTIFY = ['/bin/sh', '-c', 'echo "cpr-login $(id -u) $SSH_CONNECTION"'];
 const SUDO_WITH_PASSWORD = ['sudo', '-k', '-S', '-p', '', '--'];
-/** If sudo does not read the password after all, the shell must not run it as a command. */
+/**
+ * Skips the input before the script. If sudo does not read the password, the shell must not run it as a
+ * command.
+ */
 const SKIP_PASSWORD = 'while read -r line; do case $line in cpr-script) exec /bin/bash -s ;; esac; done';
 const RELAY = 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit; { cat <&4 >&3; kill $$; } >&- 2>&- & exec cat <&3';
 const PASSWORD_TRIES = 3;
@@ -114,7 +117,7 @@ async function identify(route: Route, context: LoginContext): Promise<string> {
   const isStrict = (await settingsOf(route))['stricthostkeychecking']?.[0] === 'true';
   const argv = commandOn(route, IDENTIFY, {
     BatchMode: 'no',
-    // It also runs while a jump host waits for an answer.
+    // This timeout keeps running while a jump host waits for the user to answer a prompt.
     ConnectTimeout: '300',
     StrictHostKeyChecking: isStrict ? 'yes' : 'ask',
   });
@@ -138,7 +141,8 @@ async function identifyUnattended(
     if (error.code !== 'ENOENT') throw error;
     throw new RescueError('RescueFailed', 'ssh is not installed.', 'Install the OpenSSH client.');
   });
-  // For a shared connection, ssh discards the errors of the user's jump host.
+  // With a shared connection, ssh discards the errors of the user's jump host, so retry without sharing to
+  // see them.
   const isHidden =
     /closed by UNKNOWN|_exchange_identification/.test(result.stderr) && !route.options?.['ProxyCommand'];
   return isHidden ? await attempt({ ControlPath: 'none', ControlPersist: 'no' }) : result;
@@ -146,12 +150,14 @@ async function identifyUnattended(
 
 function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedResult): RescueError {
   const [host, ssh] = [labelOf(route), `\`${loginCommand(route)}\``];
-  if (reason === 'HostKeyChanged')
+  if (reason === 'HostKeyChanged') {
+    const removeKey = /ssh-keygen -f .* -R \S+/.exec(stderr)?.[0] ?? `ssh-keygen -R ${host}`;
     return new RescueError(
       'RescueRefused',
       `Host key verification failed: the key of ${host} has changed.`,
-      `It may be another machine. Run ${ssh}, and compare the fingerprint with the one on the machine's console before you remove the old key with \`${/ssh-keygen -f .* -R \S+/.exec(stderr)?.[0] ?? `ssh-keygen -R ${host}`}\`.`,
+      `It may be another machine. Run ${ssh}, and compare the fingerprint with the one on the machine's console before you remove the old key with \`${removeKey}\`.`,
     );
+  }
   if (reason === 'HostKeyUnknown')
     return new RescueError(
       'NotAuthenticated',
@@ -166,17 +172,18 @@ function loginError(route: Route, { stdout, stderr, cut, reason }: ClassifiedRes
     redact(cut ?? lastLine(lines.join('\n')), 300).replace(/\.$/, '') || 'the connection was closed';
   const what = `Cannot log in to ${host}: ${why}.`;
   const mayBeSlow = cut !== undefined || /banner exchange|not responding/.test(stderr);
-  return reason === 'LoginDenied'
-    ? new RescueError(
-        'NotAuthenticated',
-        what,
-        `Name the user (\`user@${host}\`) and the key (-i), then check with ${ssh}.`,
-      )
-    : new RescueError(
-        'RescueFailed',
-        what,
-        `Check with ${ssh}. If the machine is down, name another master.${mayBeSlow ? ' If it is overloaded, add `--timeout 15m`.' : ''}`,
-      );
+  if (reason === 'LoginDenied')
+    return new RescueError(
+      'NotAuthenticated',
+      what,
+      `Name the user (\`user@${host}\`) and the key (-i), then check with ${ssh}.`,
+    );
+  const slowHint = mayBeSlow ? ' If it is overloaded, add `--timeout 15m`.' : '';
+  return new RescueError(
+    'RescueFailed',
+    what,
+    `Check with ${ssh}. If the machine is down, name another master.${slowHint}`,
+  );
 }
 
 /** Hardened machines set `AllowTcpForwarding no`. */
@@ -189,7 +196,10 @@ async function allowsForwarding(route: Route, sshdPort: number, signal: AbortSig
   return stdout.startsWith('SSH-');
 }
 
-/** Undefined if sudo needs none. Each try sends one password, because failed tries can lock the account. */
+/**
+ * Returns undefined if sudo needs no password. Each attempt sends only one password, because failed attempts
+ * can lock the account.
+ */
 async function findSudoPassword(
   route: Route,
   { signal, sudo, terminal }: LoginContext,
@@ -199,7 +209,7 @@ async function findSudoPassword(
       ...limits,
       signal,
     });
-  // A cached credential would expire halfway through the repair.
+  // `-k` ignores a cached sudo credential, which could expire during the repair.
   let last = await attempt(['sudo', '-k', '-n', '--'], '');
   if (last.code === 0) return undefined;
   const isAccepted = async (password: string | undefined) => {

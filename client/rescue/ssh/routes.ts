@@ -43,7 +43,7 @@ export function parseDestination(text: string, flags: SshFlags): Route {
   );
 }
 
-/** What the user knows the machine as. */
+/** The name by which the user knows the machine. */
 export function labelOf({ host = 'this machine', options }: Route): string {
   return options?.['HostName'] ?? host;
 }
@@ -75,7 +75,7 @@ export function sshCommand(
   const options = {
     ControlMaster: 'auto',
     ControlPath: sockets.pathFor({ cluster: '', node: '', user: '', address: JSON.stringify(route) }),
-    // A personal configuration may start tmux, for example.
+    // Override the user's configuration, which may set a remote command such as tmux.
     RemoteCommand: 'none',
     ...route.options,
     ...overrides,
@@ -96,7 +96,7 @@ export async function settingsOf(route: Route): Promise<Record<string, string[]>
   const settings: Record<string, string[]> = {};
   for (const [, name = '', value = ''] of (result?.stdout ?? '').matchAll(/^(\w+) (.*)$/gm))
     (settings[name] ??= []).push(value);
-  // Only some versions repeat the name that was asked for.
+  // Only some versions of ssh print the requested host name.
   delete settings['host'];
   return settings;
 }
@@ -120,7 +120,7 @@ export async function routesToNode(
     if (host !== undefined && routes.length === 0 && (await isConfigured({ ...known, host })))
       routes.push({ ...known, host });
   if (known.host === undefined) return routes.length > 0 ? routes : [{ ...known, host: address }];
-  // The known master's alias would make this node's key look like a changed one.
+  // With the known master's HostKeyAlias, ssh would report this node's key as changed.
   const hasAlias = 'hostkeyalias' in (await settingsOf(known));
   const options = { HostName: address, ...(hasAlias && { HostKeyAlias: address }) };
   const ProxyCommand = shellCommand(forwardCommand(known, address, sshdPort)).replaceAll('%', '%%');

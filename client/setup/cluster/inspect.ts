@@ -138,8 +138,9 @@ export function chooseAddresses(
     // A dual-stack Node has one address of each family, and lists the primary one first.
     const isUnambiguous = new Set(addresses.map((address) => isIP(address))).size === addresses.length;
     if (first !== undefined && isUnambiguous) return [name, first] as const;
+    const problem = first ? `several internal addresses: ${addresses.join(', ')}` : 'no internal address';
     throw setupRefused(
-      `${name} has ${first ? `several internal addresses: ${addresses.join(', ')}` : 'no internal address'}.`,
+      `${name} has ${problem}.`,
       `Set \`masters.${name}.address\` for this cluster in the inventory to the node's SSH address, then run the command again.`,
     );
   });

@@ -41,7 +41,10 @@ export const temporalAuthority: Authority = {
   ],
 };
 
-/** Approvers' devices trust this CA, so it is not Temporal's, and cannot vouch for other sites. */
+/**
+ * The CA for the approval page. Approvers' devices trust it, so it is separate from Temporal's CA and is
+ * restricted to this host name.
+ */
 export function pageAuthority(host: string): Authority {
   const owner = { user: 'root', group: 'cpr-serve' };
   const noAddresses = 'excluded;IP:0.0.0.0/0.0.0.0,excluded;IP:::/::';

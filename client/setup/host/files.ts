@@ -58,7 +58,7 @@ function changedLines(before: string, after: string): string[] {
     );
 }
 
-/** Creates a file that then belongs to the user. */
+/** Creates a file if it is missing. The user manages the file afterward, so it is never overwritten. */
 export async function initialFile(file: HostFile, text: string, details: string[] = []): Promise<Step> {
   if (await readIfExists(file.path)) return upToDate(file.path);
   return writeStep(file.path, false, details, async () => {

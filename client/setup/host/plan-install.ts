@@ -31,7 +31,7 @@ export interface InstallPlan {
   steps: Step[];
 }
 
-/** Only reads. Everything that the installer refuses, it refuses here. */
+/** Plans the installation without changing anything. All refusals happen here, before the first change. */
 export async function planInstall(request: InstallRequest): Promise<InstallPlan> {
   const { cpr, now, signal } = request;
   const saved = await readSettings();
@@ -81,7 +81,9 @@ export async function planInstall(request: InstallRequest): Promise<InstallPlan>
   return { settings, inventory, steps };
 }
 
-/** What the timer runs unattended: certificates, and the restarts that they require. */
+/**
+ * Plans the unattended work of the timer: renewing certificates, and restarting the services that use them.
+ */
 export async function planRenewal({ cpr, now, signal }: InstallRequest): Promise<InstallPlan> {
   const settings = await readSettings();
   if (!settings)

@@ -71,13 +71,13 @@ async function packagedMajor(): Promise<number> {
   );
 }
 
-/** Takes no signal, because an interrupted dpkg needs repair. */
+/** This cannot be canceled, because an interrupted dpkg leaves the package database in need of repair. */
 async function installPackage(name: string): Promise<void> {
   // needrestart would restart unrelated services.
   const env = { DEBIAN_FRONTEND: 'noninteractive', NEEDRESTART_SUSPEND: '1' };
   if (await exists(NO_DEFAULT_INSTANCE)) await run(['dpkg', '--configure', '--pending'], { env });
   await writeHostFile({ path: NO_DEFAULT_INSTANCE }, 'create_main_cluster = false\n');
-  // One unreachable source is no reason to stop.
+  // Ignore a failure, because one unreachable package source must not stop the installation.
   await run(['apt-get', 'update'], { env });
   const flags = ['--yes', '--no-install-recommends', '--no-remove', '-o', 'DPkg::Lock::Timeout=300'];
   await mustRun(['apt-get', 'install', ...flags, name], { env });

@@ -44,7 +44,8 @@ async function migrate(instance: Instance, schema: Schema): Promise<void> {
   const { database, name } = schema;
   const update = ['update-schema', '--schema-name', name];
   if ((await versionOf(instance, schema)) !== undefined) return sqlTool(instance, database, update);
-  // Temporal's migrations are not transactions, so a new database gets its name only when it is complete.
+  // Temporal's migrations are not transactional, so a new database gets its final name only when it is
+  // complete.
   const unfinished = `${database}_unfinished`;
   await query(instance, `DROP DATABASE IF EXISTS ${unfinished} WITH (FORCE)`);
   await query(instance, `CREATE DATABASE ${unfinished}`);

@@ -37,7 +37,7 @@ const settingsSchema = z.object({
   temporalPort: z.int(),
   metrics: listenAddress,
 });
-/** What later runs must remember. */
+/** The settings that are saved for later runs of `cpr install`. */
 export type Settings = z.output<typeof settingsSchema>;
 
 export async function readSettings(): Promise<Settings | undefined> {

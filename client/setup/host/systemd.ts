@@ -34,7 +34,10 @@ export async function unitState(unit: string): Promise<UnitState> {
   };
 }
 
-/** Makes a service run with the files that `earlier` steps leave, now and after a reboot. */
+/**
+ * Plans a start or restart, so that the service runs with the files from the `earlier` steps and starts at
+ * boot.
+ */
 export async function serviceStep(service: Service, earlier: Step[], signal: AbortSignal): Promise<Step> {
   const { unit, probe, listens } = service;
   const { state, isEnabled, startedAt } = await unitState(unit);
@@ -45,9 +48,8 @@ export async function serviceStep(service: Service, earlier: Step[], signal: Abo
   };
   if (state !== 'active') {
     const [first, ...more] = listens?.addresses ?? [];
-    const details = first
-      ? [`on ${first}${more.length > 0 ? ` and the next ${more.length} ports` : ''}`]
-      : [];
+    const morePorts = more.length > 0 ? ` and the next ${more.length} ports` : '';
+    const details = first ? [`on ${first}${morePorts}`] : [];
     return { where: 'host', what: unit, change: 'start', details, apply };
   }
   const outdated = await whyOutdated(service, startedAt, earlier);
@@ -69,7 +71,10 @@ function restartStep(what: string, why: string, apply: Step['apply']): Step {
   return { where: 'host', what, change: 'restart', details: [why], apply };
 }
 
-/** Comparing times also finds the changes of an interrupted run, and those of npm, which preserves mtime. */
+/**
+ * Compares each file's ctime with the service's start time. This also detects changes from an interrupted
+ * installation, and from npm, which preserves mtime.
+ */
 async function whyOutdated(
   { reads }: Service,
   startedAt: number,

@@ -53,13 +53,8 @@ type Diagnosis = Pick<ClusterChecks, 'diagnosed' | 'diagnosedAt'>;
 
 /** Each cluster's latest check that was requested by a user or an alert, among the latest thousand. */
 async function listDiagnoses({ client }: Session, only?: string): Promise<Map<string, Diagnosis>> {
-  const [ids, limit] =
-    only === undefined
-      ? [`WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}'`, PAGE]
-      : [
-          `WorkflowId STARTS_WITH ${quoted(`diagnose/${only}/`)} OR WorkflowId = ${quoted(triggeredCheckId(only))}`,
-          1,
-        ];
+  const ids = diagnosisIdFilter(only);
+  const limit = only === undefined ? PAGE : 1;
   const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (${ids})`;
   const newest = new Map<string, Diagnosis>();
   let listed = 0;
@@ -74,6 +69,13 @@ async function listDiagnoses({ client }: Session, only?: string): Promise<Map<st
     if (++listed === limit) break;
   }
   return newest;
+}
+
+function diagnosisIdFilter(cluster: string | undefined): string {
+  if (cluster === undefined)
+    return `WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}'`;
+  const prefix = quoted(`diagnose/${cluster}/`);
+  return `WorkflowId STARTS_WITH ${prefix} OR WorkflowId = ${quoted(triggeredCheckId(cluster))}`;
 }
 
 export function healthyChecks(session: Session, count: number): Promise<Map<string, HealthyCheck>> {

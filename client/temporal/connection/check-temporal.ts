@@ -72,7 +72,8 @@ function checkVersion(version: string): Check {
 function checkRetention({ place }: Session, retentionMs: number): Check {
   const { namespace, cli = 'temporal' } = place;
   const days = Math.floor(retentionMs / DAY_MS);
-  const sentence = `Retention: closed runs are kept for ${days === 1 ? '1 day' : `${days} days`}`;
+  const period = days === 1 ? '1 day' : `${days} days`;
+  const sentence = `Retention: closed runs are kept for ${period}`;
   if (days >= MIN_RETENTION_DAYS) return good('retention', sentence);
   return warning(
     'retention',

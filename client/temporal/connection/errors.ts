@@ -117,7 +117,10 @@ function refusedByRun(cause: unknown): CommandFailure {
   return failure('RefusedByRun', { ...refusalText(message, isForWebUi), reason: type });
 }
 
-/** A run puts a hint before its reason, for the Web UI. Hints on what to paste or how to sign do not apply to `cpr`. */
+/**
+ * A run's refusal has a hint on its first line, followed by the reason. Hints for the Web UI, such as what to
+ * paste or how to sign, do not apply to `cpr` and are dropped.
+ */
 function refusalText(message: string, isForWebUi: boolean): { what: string; next?: string } {
   const [, hint, what] = /^(.*)\n([^]+)$/.exec(message) ?? [];
   if (hint === undefined || what === undefined) return { what: message };
@@ -133,7 +136,8 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt): CommandF
     return failure('TimedOut', { what, next });
   }
   if (name === 'CancelledFailure' || name === 'TerminatedFailure') {
-    const what = `The workflow was ${name === 'TerminatedFailure' ? 'terminated' : 'canceled'} externally: could not ${doing}.`;
+    const ended = name === 'TerminatedFailure' ? 'terminated' : 'canceled';
+    const what = `The workflow was ${ended} externally: could not ${doing}.`;
     const next =
       'The workflow history in the Web UI shows who did this. Start the workflow again when it is safe.';
     return failure('RunFailed', { what, next });

@@ -6,7 +6,7 @@ import { translated } from '../connection/errors.ts';
 import { withinDeadline } from './messaging.ts';
 import { summarize } from './recoveries.ts';
 
-/** By ID, because a client does not know the types of custom runbooks. */
+/** Matches by workflow ID, because a client does not know the workflow types of custom runbooks. */
 const allRecoveries = `WorkflowId STARTS_WITH ${quoted(recoveryWorkflowId(''))}`;
 
 export function quoted(text: string): string {
@@ -18,12 +18,13 @@ export function listRuns(
   { client, place }: Session,
   { cluster, runbook, open, limit }: RunFilter,
 ): Promise<RunSummary[]> {
-  const query = [
+  const conditions = [
     cluster === undefined ? allRecoveries : `WorkflowId = ${quoted(recoveryWorkflowId(cluster))}`,
-    ...(runbook === undefined ? [] : [`WorkflowType = ${quoted(runbook)}`]),
-    ...(open ? [`ExecutionStatus = 'Running'`] : []),
-  ].join(' AND ');
-  const doing = `list the recoveries${cluster === undefined ? '' : ` of ${cluster}`}`;
+  ];
+  if (runbook !== undefined) conditions.push(`WorkflowType = ${quoted(runbook)}`);
+  if (open) conditions.push(`ExecutionStatus = 'Running'`);
+  const query = conditions.join(' AND ');
+  const doing = cluster === undefined ? 'list the recoveries' : `list the recoveries of ${cluster}`;
   return translated({ place, cluster: cluster ?? '', doing }, async () => {
     const prefix = recoveryWorkflowId('');
     const runs: RunSummary[] = [];

@@ -89,8 +89,9 @@ function isDiscardedTask(cause: unknown): boolean {
 }
 
 /**
- * After a worker is killed, a query can show a plan or a blocked step whose workflow task has not run yet. An update sent
- * then joins that task and is validated before it. Once the update has been refused, the task has run.
+ * After a worker is killed, a query can show a plan or a blocked step whose workflow task has not run yet. An
+ * update that is sent at that moment joins the task, and is refused because it is validated before the task
+ * runs. By the time the refusal arrives, the task has run, so a second attempt can succeed.
  */
 function mayBeEarly(cause: unknown): boolean {
   const refusals = ['NoGateOpen', 'GateClosed', 'WrongGate', 'NothingBlocked', 'WrongStep'];

@@ -28,7 +28,10 @@ export function pauseGateway(session: Session): PauseGateway {
   };
 }
 
-/** Another pause request may block this one, then fail validation and clear the way. */
+/**
+ * Pausing is retried, because a conflicting pause request can block this one and then fail its own
+ * validation.
+ */
 const MAX_TRIES = 3;
 
 async function pause(session: Session, request: PauseRequest): Promise<'on' | 'on already' | 'unconfirmed'> {

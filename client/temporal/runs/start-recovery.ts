@@ -59,7 +59,8 @@ async function join(
 /** Truncated well below the server's 400-byte limit: inventory names can have 63 and 253 characters. */
 function summaryOf({ cluster, node, dryRun }: RecoveryRequest, runbook: string): string {
   const what = `${dryRun ? 'Dry run: ' : ''}${titleOf(runbook)}`;
-  return `${what}: ${node ? `${node} in ${cluster}` : cluster}`.slice(0, 190);
+  const target = node ? `${node} in ${cluster}` : cluster;
+  return `${what}: ${target}`.slice(0, 190);
 }
 
 /** Two short paragraphs: the Web UI shows no more without scrolling. */

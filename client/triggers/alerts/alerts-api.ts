@@ -50,10 +50,11 @@ async function receive(
       if (resolved.length > 0) await gateway.notifyAlertsResolved(cluster, resolved);
       if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
       const { started } = await gateway.requestHealthCheck(cluster, caller);
-      return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check requested' : 'the pending health check will recheck the cluster'}`;
+      const result = started ? 'health check requested' : 'the pending health check will recheck the cluster';
+      return `${shortListOf(firing)} on ${cluster}: ${result}`;
     }),
   );
-  // Asked last, so that it cannot delay a check.
+  // Check the workers last, so that this cannot delay a health check.
   const missing = called.size > 0 ? await (await connect()).missingWorkers([...called.keys()]) : undefined;
   const noWorker = missing && describeNoWorker(missing);
   const sentences = [

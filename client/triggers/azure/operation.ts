@@ -64,7 +64,7 @@ function recoveryOf({ place }: Gateway, run: RunRef): Recovery {
   return { cluster: run.cluster, run: run.workflowId, ...ifDefined({ page }) };
 }
 
-/** Advice for an outcome that was not a decision about this request. */
+/** Returns advice if the outcome belongs to a dry run that this request only joined. */
 function adviceOf(status: OutcomeStatus): string | undefined {
   return status === 'dry-run'
     ? 'This request joined a dry run that was already open. Send the request again.'

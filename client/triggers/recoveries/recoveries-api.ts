@@ -165,12 +165,13 @@ function summarizeRecovery({ place }: Gateway, run: RunSummary, base: string): R
   const isOpen = run.status === 'RUNNING';
   const page = runPage(place, run);
   const status = isOpen ? 'open' : run.status === 'COMPLETED' ? (incident ?? 'ended') : 'failed';
+  const progress = isOpen ? 'is open' : `has finished: ${status}`;
   return {
     id: runId,
     cluster,
     runbook,
     status,
-    sentence: `${headingOf({ runbook, cluster })} ${isOpen ? 'is open' : `has finished: ${status}`}.`,
+    sentence: `${headingOf({ runbook, cluster })} ${progress}.`,
     startedAt: startedAt.toISOString(),
     ...(closedAt && { endedAt: closedAt.toISOString() }),
     address: `${base}/v1/clusters/${cluster}/recoveries/${runId}`,

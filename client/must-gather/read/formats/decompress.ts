@@ -6,7 +6,7 @@ import { ByteReader, type Bytes, chunkSize } from './bytes.ts';
 import { type Format, formatOf, magicLength, UnsupportedFormat } from './format.ts';
 import { oneFrame } from './frame.ts';
 
-/** The library decodes one stream at a time, so xz inside xz would wait for itself forever. */
+/** The library decodes one stream at a time, so using it for an xz file inside an xz file would deadlock. */
 let isLibraryBusy = false;
 /** The one integrity check that the library lacks. */
 const SHA256 = 0x0a;

@@ -10,7 +10,8 @@ const endMark = 2 * BLOCK;
 /** Streams the files of a tar archive. Throws at damaged data, after the files before it. */
 export async function* filesOfTar(bytes: Bytes): AsyncGenerator<ArchivedFile> {
   let failure: unknown;
-  // A failing input would discard the files that are still buffered, so it ends normally instead.
+  // Save an input error and end the stream normally, because the error would discard the files that are still
+  // buffered.
   async function* untilFailure() {
     try {
       yield* checkEnd(bytes);

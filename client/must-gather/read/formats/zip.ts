@@ -140,7 +140,10 @@ function sizesIn(fixed: Buffer, extra: Buffer): number[] {
   return sizes;
 }
 
-/** MS-DOS time has no time zone. UTC is close enough for the last fallback of the collection time. */
+/**
+ * An MS-DOS time has no time zone. UTC is accurate enough, because this is only the last fallback for the
+ * collection time.
+ */
 function timeOf(day: number, clock: number): number {
   const [hours, minutes, seconds] = [clock >> 11, (clock >> 5) & 63, (clock & 31) * 2];
   return Date.UTC(1980 + (day >> 9), ((day >> 5) & 15) - 1, day & 31, hours, minutes, seconds);
