@@ -99,9 +99,9 @@ describe('cpr approve', () => {
 
   it('refuses a plan that does not match --digest', async () => {
     const { gateway, votes } = acceptingRun(waiting());
-    const { code, err } = await cpr('approve lab --digest 3f9a0b12c4d6', gateway);
+    const { code, err } = await cpr('approve lab --digest 3f9a0b12c4d6 -o json', gateway);
     assert.equal(code, 5);
-    assert.match(err, /Digest mismatch: the digest of the pending plan starts with/);
+    assert.equal(JSON.parse(err).error.code, 'DigestDiffers');
     assert.deepEqual(votes, []);
   });
 

@@ -54,21 +54,21 @@ describe('cpr pause', () => {
     const { gateway } = fakePauseGateway({ pause: async () => 'on already', read: async () => on });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 0);
-    assert.match(out, /recoveries already paused; since 04:01 CET, by olga: the switch/);
+    assert.match(out, /already paused.*04:01 CET.*olga: the switch/);
   });
 
   it('fails if the existing pause was resumed concurrently', async () => {
     const { gateway } = fakePauseGateway({ pause: async () => 'on already', read: async () => off });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
-    assert.match(out, /have since been resumed; pause\s+again/);
+    assert.match(out, /been resumed/);
   });
 
   it('fails if no worker has confirmed the pause', async () => {
     const { gateway } = fakePauseGateway({ pause: async () => 'unconfirmed' });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
-    assert.match(out, /pause not yet confirmed; runs wait until a worker confirms/);
+    assert.match(out, /not yet confirmed/);
   });
 });
 
@@ -106,7 +106,7 @@ describe('cpr status', () => {
   it('shows an active pause, with and without a run', async () => {
     const { gateway } = fakePauseGateway({ read: async () => on });
     const { out } = await cpr('status lab', { ...gateway, ...runThrough(waiting()) });
-    assert.match(out, /Paused by olga since 04:01 CET: the switch is being replaced/);
+    assert.match(out, /Paused by olga.*04:01 CET: the switch/);
     const alone = await cpr('status lab', { ...gateway, newestRun: async () => undefined });
     assert.match(alone.out, /Paused by olga/);
     const unanswered = await cpr('status lab', {

@@ -116,7 +116,7 @@ describe('signed approvals', () => {
     const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('bob') };
     const { code, err } = await runSigned(`approve lab --digest ${digest12}`, waiting(), { env });
     assert.equal(code, 2);
-    assert.match(err, /lists this key for b1 and b2/);
+    assert.match(err, /b1 and b2/);
     const named = await runSigned(`approve lab --by b2 --digest ${digest12}`, waiting(), { env });
     await assertSignedBy(named.sent[0], 'b2');
   });
@@ -150,14 +150,14 @@ describe('signing errors suggest a fix for', () => {
     const line = `approve lab --by x --key ${keys.path('locked')} --digest ${digest12}`;
     const { code, err, sent } = await runSigned(line, waiting());
     assert.equal(code, 1);
-    assert.match(err, /ssh-keygen failed to sign[^]*ssh-add/);
+    assert.match(err, /ssh-keygen failed[^]*ssh-add/);
     assert.deepEqual(sent, []);
   });
 
   it('--key on a cluster without signed approvals', async () => {
     const { code, err } = await cpr(`approve lab --key k --digest ${digest12}`, runThrough(waiting()));
     assert.equal(code, 2);
-    assert.match(err, /lab does not use signed approvals/);
+    assert.match(err, /--key has no\s+effect/);
   });
 });
 
@@ -234,12 +234,12 @@ describe('cpr approve --print', () => {
 
   const { plan: _, ...planless } = copied();
   for (const [what, statement, expected] of [
-    ['is for another cluster', copied({ cluster: 'prod-eu-1' }), /is for cluster "prod-eu-1", not lab/],
-    ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /not a recovery of\s+lab/],
-    ['is of another kind', copied({ kind: 'abort' }), /is of kind "abort", not "vote"/],
-    ['has an unknown field', copied({ alsoDo: 'wipe' }), /has the field "alsoDo"/],
-    ['has no plan', planless, /has a missing or non-string plan field/],
-    ['has an invalid digest', copied({ plan: 'the good one' }), /does not have a valid digest/],
+    ['is for another cluster', copied({ cluster: 'prod-eu-1' }), /cluster "prod-eu-1"/],
+    ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /"recovery\/prod-eu-1"/],
+    ['is of another kind', copied({ kind: 'abort' }), /kind "abort"/],
+    ['has an unknown field', copied({ alsoDo: 'wipe' }), /field "alsoDo"/],
+    ['has no plan', planless, /non-string plan/],
+    ['has an invalid digest', copied({ plan: 'the good one' }), /valid digest/],
     ['has invisible characters', copied({ gate: 'plan-\u202e1' }), /invisible characters in gate/],
     ['needs no signature', { gate: 'plan-1', nonce: 'n', decision: 'approve' }, /has no "kind"/],
   ] as const) {

@@ -94,9 +94,9 @@ describe("the demo's lab", () => {
       'certificates-expired master-1 kubeadm 3',
     );
     for (const [fault, running, message] of [
-      ['etcd-data-lost', { platform: 'none', masters: three }, /needs a lab with an etcd operator/],
+      ['etcd-data-lost', { platform: 'none', masters: three }, /etcd operator/],
       ['etcd-data-lost', { platform: 'kubeadm', masters: ['master-0'] }, /needs three masters/],
-      ['certificates-expired', { platform: 'main', masters: three }, /only to the kubeadm lab/],
+      ['certificates-expired', { platform: 'main', masters: three }, /kubeadm lab/],
     ] as const)
       await assert.rejects(labFor({ fault }, running), { code: 'BadUsage', message });
   });

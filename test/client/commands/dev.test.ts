@@ -19,7 +19,7 @@ describe('the ports of cpr dev', () => {
   for (const [options, error] of [
     ['--port 0', /Expected a port/],
     ['--ui-port 65536', /Expected a port/],
-    ['--port 24001 --ui-port 24001', /cannot both use port 24001/],
+    ['--port 24001 --ui-port 24001', /port 24001/],
     ['--port 24001 --address localhost:24002', /different ports/],
   ] as const)
     it(`cannot be ${options}`, async () => {

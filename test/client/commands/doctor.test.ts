@@ -161,7 +161,7 @@ Ready.
     [
       'health checks that have stopped',
       { recent: [{ at: new Date(now - 60 * minute).toISOString(), workflowId: '' }] },
-      /✗ .*but the last check started 1 h ago/,
+      /✗ .*started 1 h ago/,
     ],
     ['a health check without a result', { said: undefined as never }, /! .*has no result/],
   ];
@@ -171,9 +171,9 @@ Ready.
   }
 
   it('rejects a cluster that is not in the inventory', async () => {
-    const { code, err } = await cpr('doctor lba', site());
+    const { code, err } = await cpr('doctor lba -o json', site());
     assert.equal(code, 2);
-    assert.match(err, /Cluster lba is not in the inventory/);
+    assert.equal(JSON.parse(err).error.code, 'UnknownCluster');
   });
 });
 

@@ -63,7 +63,7 @@ test('a worker node accepts kubelet faults, but not control plane faults', () =>
   requireApplicableFault(lab, 'master-1', faultNamed('etcd-data-lost'));
   assert.throws(() => requireApplicableFault(lab, 'worker-0', faultNamed('etcd-data-lost')), {
     code: 'BadUsage',
-    message: /etcd-data-lost applies only to masters, and worker-0 is a worker node/,
+    message: /etcd-data-lost .* worker-0/,
   });
 });
 

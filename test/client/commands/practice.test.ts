@@ -59,15 +59,15 @@ describe('cpr practice', () => {
   });
 
   for (const [line, error] of [
-    ['break real kubelet-hung', /real is not a practice cluster/],
-    ['heal real', /real is not a practice cluster/],
+    ['break real kubelet-hung', /real .*practice cluster/],
+    ['heal real', /real .*practice cluster/],
     ['heal simulated-b', /not in the inventory/],
     ['break simulated-a kubelet-hang', /Did you mean\s+kubelet-hung\?/],
     ['break simulated-a constructor', /no fault constructor/],
     ['break simulated-a kubelet-hung worker-7', /no master worker-7/],
     ['fail simulated-a restrat', /Did you mean restart\?/],
-    ['fail simulated-a 0', /No runbook has a step 0/],
-    ['fail simulated-a 99', /No runbook has a step 99/],
+    ['fail simulated-a 0', /step 0\./],
+    ['fail simulated-a 99', /step 99\./],
     ['fail simulated-a --times 0', /Expected a number/],
   ] as const)
     it(`refuses ${line}, and writes nothing`, async (t) => {

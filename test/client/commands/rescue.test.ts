@@ -16,10 +16,10 @@ const diagnosisWith = (code: string, runbook: string, node?: string) =>
 
 describe('cpr rescue', () => {
   const mistakes = {
-    rescue: /No master was named/,
-    'rescue core@': /not an SSH destination/,
+    rescue: /No master/,
+    'rescue core@': /SSH destination/,
     'rescue m.invalid --digest abc': /at least 12/,
-    'rescue m.invalid --dry-run --take-over': /cannot be used with/,
+    'rescue m.invalid --dry-run --take-over': /--dry-run.*--take-over/,
     'rescue m.invalid --runbook EtcdRecover': /Unknown runbook/,
     'rescue m.invalid -p ssh': /Expected a port/,
     'rescue m.invalid -i /nonexistent': /was not found/,

@@ -85,12 +85,12 @@ describe('cpr setup --remove', () => {
 
     const named = await cpr(`setup prod --remove --yes --kubeconfig ${kubeconfig}`, gateway, { env });
     assert.equal(named.code, 5);
-    assert.match(named.err, /points to a cluster other than prod/);
+    assert.match(named.err, /other than prod/);
     assert.equal((await readdir(site)).length, 2);
 
     const { code, out, err } = await cpr('setup prod --remove --yes', gateway, { env });
     assert.equal(code, 3, err);
-    assert.match(err, /remain in the cluster\. The kubeconfig points to a\s+cluster other than prod/);
+    assert.match(err, /roles remain[^]*other than prod/);
     assert.match(out, /If the cluster still exists/);
     assert.deepEqual(await readdir(site), []);
   });

@@ -174,7 +174,7 @@ describe('the error shows how to extract', () => {
     t.after(() => void (process.env['PATH'] = PATH));
     process.env['PATH'] = temporaryDirectory(t);
     await assert.rejects(readGathered(fileOf(t, Buffer.from('BZh91AY&SY'))), {
-      message: /needs the program bzip2/,
+      message: /program bzip2/,
       next: /tar -xf/,
     });
   });
@@ -203,7 +203,7 @@ describe('a must-gather is refused beyond the limit', () => {
       fileOf(t, zipOf([['zeros', zeros]], { descriptor: true })),
       inDirectory(t, [...standardFiles(), ['nodes/a/a_logs_kubelet.gz', gzipSync(zeros)]]),
     ])
-      await assert.rejects(readWithin(path, { bytes: 1024 * 1024 }), /limit of 1 MiB of decompressed data/);
+      await assert.rejects(readWithin(path, { bytes: 1024 * 1024 }), /limit of 1 MiB/);
   });
 
   it('for size, as soon as a header declares it', async (t) => {

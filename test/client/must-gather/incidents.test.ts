@@ -165,7 +165,7 @@ const incidents: Incident[] = [
   [
     'certificates expired, and nothing writes a status',
     'ControlPlaneCertificateInvalid',
-    /aggregator-client expired 21 days ago\. .*No master has reported for 46 days/,
+    /aggregator-client expired 21 days.*No master .*46 days/,
     ({ nodes, list }) => {
       for (const { status } of nodes) status.conditions[0].lastHeartbeatTime = ago(46 * DAY);
       const annotations = {

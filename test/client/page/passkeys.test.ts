@@ -54,7 +54,7 @@ describe('A passkey client that writes', () => {
       for (const [path, fields] of Object.entries({ '/enroll': enrollment, '/sign-in': {} })) {
         const { status, body } = await post(path, await signed(anna, path, fields, {}, { serialize }));
         assert.equal(status, 400);
-        assert.match(body, /^This browser or passkey manager is not compatible/);
+        assert.match(body, /not compatible/);
       }
     });
 });

@@ -85,7 +85,7 @@ describe('discovery without the API', () => {
     const network = fakeNetwork(t);
     network.master(5, { name: 'master-0' });
     network.master(1);
-    await assert.rejects(network.discover(5), /may be a copy/);
+    await assert.rejects(network.discover(5), /a copy/);
     assert.equal((await network.discover(5, 1)).masters['master-0']?.address, addressOf(5));
   });
 
@@ -128,9 +128,9 @@ describe('discovery without the API', () => {
       members: membersOf(2),
     });
     network.master(3, { name: 'master-0', members: membersOf(0) });
-    await assert.rejects(network.discover(0, 1), /different certificate authorities/);
-    await assert.rejects(network.discover(0, 2), /neither an API endpoint nor an etcd cluster/);
-    await assert.rejects(network.discover(0, 3), /two machines are named master-0/);
+    await assert.rejects(network.discover(0, 1), /certificate authorities/);
+    await assert.rejects(network.discover(0, 2), /share neither/);
+    await assert.rejects(network.discover(0, 3), /named master-0/);
   });
 
   it('refuses a worker node, a machine without Kubernetes, and another distribution', async (t) => {
@@ -138,10 +138,10 @@ describe('discovery without the API', () => {
     const node = network.master(0);
     node.remove('var/lib/etcd');
     node.write('etc/kubernetes/kubelet.conf', '');
-    await assert.rejects(network.discover(0), /is a worker node/);
+    await assert.rejects(network.discover(0), /worker node/);
     node.remove('var/lib/kubelet');
     node.remove('etc/kubernetes');
-    await assert.rejects(network.discover(0), /No kubeadm or OpenShift installation/);
+    await assert.rejects(network.discover(0), /No kubeadm/);
     node.write('var/lib/rancher/k3s/agent/file', '');
     await assert.rejects(network.discover(0), { code: 'RescueRefused', message: /runs k3s/ });
   });

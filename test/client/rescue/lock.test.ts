@@ -64,7 +64,10 @@ describe('the lock on the masters', () => {
     const [ada, grace] = [await person('ada'), await person('grace')];
     {
       await using lock = await ada.hold();
-      await assert.rejects(grace.hold({ takeOver: true }), /a rescue by ada holds the cluster lock/);
+      await assert.rejects(grace.hold({ takeOver: true }), {
+        code: 'AnotherRecoveryOpen',
+        message: /rescue by ada/,
+      });
       await assert.rejects(inRun('refused').run(lockForRun, access), {
         type: 'ClusterLocked',
         details: [{ unbegun: true }],
@@ -95,7 +98,7 @@ describe('the lock on the masters', () => {
     makeStale(nodes.slice(1));
     await assert.rejects(grace.hold({ takeOver: true }), { next: /Let it finish/ });
     makeStale();
-    await assert.rejects(grace.hold(), { next: /The lock is stale/ });
+    await assert.rejects(grace.hold(), { code: 'AnotherRecoveryOpen', next: /is stale/ });
     await (await grace.hold({ takeOver: true }))[Symbol.asyncDispose]();
     for (const node of nodes) node.remove('run/control-plane-recovery');
     await using lock = await ada.hold();

@@ -73,10 +73,10 @@ test('setup refuses two nodes with fencing', async (t) => {
       ? { items }
       : { items: [], status: { controlPlaneTopology: 'DualReplica' } },
   }));
-  await assert.rejects(
-    withApi(accessTo(kubeconfig), identifyPlatform),
-    /runs two-node OpenShift with fencing/,
-  );
+  await assert.rejects(withApi(accessTo(kubeconfig), identifyPlatform), {
+    kind: 'refused',
+    message: /with fencing/,
+  });
 });
 
 test('two masters in an inventory are checked for fencing, although their files are recognized', async () => {

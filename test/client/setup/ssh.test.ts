@@ -27,7 +27,7 @@ test('jump hosts must be hosts, never ssh options', () => {
     { host: 'fd00::1', port: '22' },
   ]);
   for (const jump of ['-oProxyCommand=id', 'a b', 'a\nLocalCommand id', 'a,,b', 'a:b'])
-    assert.throws(() => hopsIn(jump), /is not a valid jump host/, jump);
+    assert.throws(() => hopsIn(jump), { kind: 'refused', message: /jump host/ }, jump);
 });
 
 test('a fingerprint matches the output of ssh-keygen -l', () => {

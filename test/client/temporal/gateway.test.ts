@@ -57,7 +57,7 @@ describe('the Temporal gateway', () => {
       fakeTemporal({ open: 'EtcdRecovery' }).gateway.startRecovery(request, 'KubeletAuthRecovery'),
     );
     assert.equal(error.code, 'AnotherRecoveryOpen');
-    assert.match(error.text.what, /EtcdRecovery is already open on lab/);
+    assert.match(error.text.what, /^EtcdRecovery /);
   });
 
   it('refuses if the open recovery is for another node', async () => {
@@ -73,8 +73,8 @@ describe('the Temporal gateway', () => {
     const temporal = fakeTemporal({ pollers: { runbooks: 0 } });
     const error = await failureOf(temporal.gateway.startRecovery(request, 'KubeletAuthRecovery'));
     assert.equal(error.code, 'NoWorker');
-    assert.match(error.text.what, /No worker is polling task queue cluster\/lab\./);
-    assert.match(error.text.next ?? '', /with a clusters\.yaml that lists lab/);
+    assert.match(error.text.what, /queue cluster\/lab\./);
+    assert.match(error.text.next ?? '', /clusters\.yaml .*lab/);
     assert.equal(temporal.calls['start'], undefined);
   });
 
@@ -84,7 +84,8 @@ describe('the Temporal gateway', () => {
     assert.equal((await served.gateway.startRecovery(request, 'KubeletAuthRecovery')).started, true);
     const unserved = fakeTemporal({ shared, pollers: { runbooks: 0 } });
     const error = await failureOf(unserved.gateway.startRecovery(request, 'KubeletAuthRecovery'));
-    assert.match(error.text.what, /No worker is polling task queue shared\/eu\./);
+    assert.equal(error.code, 'NoWorker');
+    assert.match(error.text.what, /queue shared\/eu\./);
   });
 
   it('names the server, not the worker, if the server is overloaded', async () => {

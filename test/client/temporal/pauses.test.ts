@@ -46,7 +46,8 @@ describe('pausing while another user is pausing', () => {
     const { gateway } = olgaFirst(failed, failed);
     await assert.rejects(gateway.pause(request), {
       name: 'CommandFailure',
-      message: /Could not pause lab: not signed/,
+      code: 'RefusedByRun',
+      message: /not signed/,
     });
   });
 });

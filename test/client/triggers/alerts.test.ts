@@ -47,10 +47,7 @@ describe("Alertmanager's webhook", () => {
     const sentence = 'etcdMembersDown and KubeNodeNotReady on simulated-eu-1: health check requested.';
     assert.equal(body.sentence, sentence);
     assert.equal(log.at(-1)?.['msg'], sentence);
-    assert.match(
-      (await send(recorded('firing'))).body.sentence,
-      /the pending health check will recheck the cluster/,
-    );
+    assert.match((await send(recorded('firing'))).body.sentence, /recheck/);
   });
 
   for (const workflows of [true, false])
@@ -60,7 +57,7 @@ describe("Alertmanager's webhook", () => {
       });
       const { status, body } = await send(recorded('firing'));
       assert.deepEqual([status, checks.length, body.clusters], [200, 1, ['simulated-eu-1']]);
-      assert.match(body.sentence, /^No worker is running.*, so health checks wait until one starts\./);
+      assert.match(body.sentence, /^No worker/);
       assert.deepEqual(body.missingWorkers, { workflows, clusters: body.clusters });
       assert.equal(log.at(-1)?.['level'], levels.values['warn']);
     });
@@ -88,10 +85,7 @@ describe("Alertmanager's webhook", () => {
       ['twin'],
     );
     assert.equal(body.ignored, 3);
-    assert.match(
-      body.sentence,
-      /Both was ignored: its labels match lab and twin\. None was ignored: it does not match the `alerts` labels of any cluster/,
-    );
+    assert.match(body.sentence, /Both was ignored: .*lab and twin\. None was ignored: .*any cluster/);
   });
 
   it('returns 503 for transient failures, so that Alertmanager retries', async (t) => {

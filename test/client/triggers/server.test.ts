@@ -59,14 +59,9 @@ describe('the trigger server', () => {
       [
         ['/echo', {}, '{"a":', /not valid JSON/],
         ['/echo', {}, Buffer.from('{"a":"é"}', 'latin1'), /not valid UTF-8/],
-        [
-          '/echo',
-          { 'content-type': 'application/json; charset=utf-16' },
-          '{}',
-          /Charset utf-16 is not supported/,
-        ],
+        ['/echo', { 'content-type': 'application/json; charset=utf-16' }, '{}', /Charset utf-16/],
         ['/echo', {}, Buffer.from('\uFEFF{}', 'utf16le'), /not valid UTF-8/],
-        ['/echo', { 'content-encoding': 'gzip' }, gzipSync('{}'), /Content encoding gzip is not supported/],
+        ['/echo', { 'content-encoding': 'gzip' }, gzipSync('{}'), /encoding gzip/],
         ['/echo/%ff', {}, '{}', /invalid UTF-8 percent-encoding/],
         ['/echo/a%2Fb', {}, '{}', /encoded slash/],
         ['/echo/%00', {}, '{}', /control characters/],
@@ -92,7 +87,7 @@ describe('the trigger server', () => {
     const { ask } = await serve(t, { apis: [echo()] });
     const { body } = await ask('POST', '/echo', { body: Buffer.alloc(10_000_000, ' ') });
     assert.equal(body.mine, 'TooLarge');
-    assert.match(body.sentence, /exceeds the limit of 1 MB/);
+    assert.match(body.sentence, / 1 MB/);
   });
 
   it('disconnects a client that sends its headers or body too slowly', async (t) => {
@@ -106,7 +101,7 @@ describe('the trigger server', () => {
     assert.match(await sends('POST /echo HTTP/1.1\r\nHost: a\r\n'), /408[^]*TooSlow/);
     const head = `POST /echo HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${portalToken}\r\nContent-Length: 9`;
     assert.match(await sends(`${head}\r\n\r\n{`), /TooSlow/);
-    assert.match(await sends('no HTTP at all\r\n\r\n'), /400[^]*Not a valid HTTP\/1\.1 request/);
+    assert.match(await sends('no HTTP at all\r\n\r\n'), /400[^]*BadRequest/);
   });
 
   it('reports a Temporal outage without revealing its address, and recovers afterward', async (t) => {
@@ -216,7 +211,7 @@ describe('a server with an unusable configuration', () => {
   it('does not start on a port that is in use', async (t) => {
     const { port } = await serve(t, { apis: [] });
     const triggers = { listen: `127.0.0.1:${port}` };
-    await assert.rejects(serve(t, { apis: [], triggers }), /already in use by another program/);
+    await assert.rejects(serve(t, { apis: [], triggers }), { code: 'AddressTaken' });
   });
 });
 

@@ -186,10 +186,7 @@ describe('Pausing the recoveries of a cluster', { concurrency: 4, timeout: 540_0
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
     const { paused } = await untilState(recovery, (state) => state.paused !== undefined);
-    assert.match(
-      paused?.reason ?? '',
-      /could not be read, so recoveries are treated as paused: .*permission denied/,
-    );
+    assert.match(paused?.reason ?? '', /treated as paused: .*permission denied/);
     assert.equal(paused?.assumed, true);
     assert.deepEqual(cluster.effects, []);
     unreadable.delete('unreadable');

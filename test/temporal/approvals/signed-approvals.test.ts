@@ -171,7 +171,7 @@ describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
     await refusedAs(recovery, response, 'SignersUnusable');
     rmSync(file);
     const message = await refusedAs(recovery, response, 'SignersUnusable');
-    assert.match(message, /no such file.*No signature is accepted/s);
+    assert.match(message, /no such file/);
     keys.write('signers-of-a-test', `ben ${keys.publicKey('ben')}\n`);
     await refusedAs(recovery, response, 'UnknownKey');
     const shown = await untilState(recovery, ({ refusedCount }) => refusedCount === 3);

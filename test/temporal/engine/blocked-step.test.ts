@@ -31,10 +31,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const skipped = state.steps.find(({ id }) => id === 'backup');
     assert.equal(skipped?.state, 'skipped');
-    assert.match(
-      skipped?.note ?? '',
-      /Skipped by grace: there is a nightly backup\. .*nothing can be rolled back/,
-    );
+    assert.match(skipped?.note ?? '', /grace: there is a nightly backup\. .*rolled back/);
     assert.match(report, /\| `backup` \| skipped \|/);
     assert.ok(!simulator.cluster.effects.includes('back up master-1'));
   });

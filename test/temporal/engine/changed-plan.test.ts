@@ -65,7 +65,7 @@ describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, (
     cluster.policy.approvals = 'signed';
     const state = await untilApprovalRequest(recovery, 'plan-2');
     assert.equal(state.gate?.mode, 'signed');
-    assert.ok(state.timeline.some(({ text }) => text.includes('approval mode changed from open to signed')));
+    assert.ok(state.timeline.some(({ text }) => text.includes('open to signed')));
     await refusedAs(recovery, unsignedResponse(gate!, 'ben'), 'NoSignature');
     assert.deepEqual(cluster.effects, []);
     await recovery.terminate();

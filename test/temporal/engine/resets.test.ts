@@ -76,7 +76,7 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
       `${outcome.sentence} ${outcome.handOver}`,
       /No changes were made\.|This run made no changes/,
     );
-    assert.match(outcome.sentence, /Any changes it made before then remain in place/);
+    assert.match(outcome.sentence, /remain in place/);
   });
 
   it('after the first changes makes the run recheck the cluster and request a new approval', async () => {

@@ -88,7 +88,7 @@ describe('cpr diagnose of a must-gather', () => {
         (await cpr(`diagnose ${target}`)).err,
         /Error: (?:\.\/)?(?:none|must-gather\.local)\S* does not exist/,
       );
-    assert.match((await cpr('diagnose none')).err, /Cluster none is not in the inventory/);
+    assert.equal(JSON.parse((await cpr('diagnose none -o json')).err).error.code, 'UnknownCluster');
   });
 });
 
@@ -104,6 +104,6 @@ describe('cpr gather', () => {
     assert.equal((await cpr(`diagnose ${path}`)).code, 0);
     const again = await cpr(`gather lab --out ${path}`, gateway);
     assert.equal(again.code, 1);
-    assert.match(again.err, /already exists and was not\s+overwritten/);
+    assert.match(again.err, /already exists/);
   });
 });

@@ -110,14 +110,16 @@ describe('cpr recover starts', () => {
       }),
     ];
     for (const failing of failures) {
-      const { code, err } = await cpr('recover lab', {
+      const { code, err } = await cpr('recover lab -o json', {
         ...runThrough(waiting()),
         newestRun: async () => undefined,
         diagnose: failing,
         startRecovery: () => assert.fail('a runbook was started'),
       });
       assert.equal(code, 1);
-      assert.match(err, /no runbook was started[^]*EtcdQuorumRestore/);
+      const { error } = JSON.parse(err);
+      assert.equal(error.code, 'DiagnosisFailed');
+      assert.match(error.next, /EtcdQuorumRestore/);
     }
   });
 
@@ -131,9 +133,9 @@ describe('cpr recover starts', () => {
 
   it('nothing on a master that is not in the inventory', async () => {
     for (const runbook of ['EtcdRecovery', 'KubeletAuthRecovery']) {
-      const { code, err } = await cpr(`recover lab --node mastr-1 --runbook ${runbook}`, {});
+      const { code, err } = await cpr(`recover lab --node mastr-1 --runbook ${runbook} -o json`, {});
       assert.equal(code, 2);
-      assert.match(err, /lab has no master mastr-1/);
+      assert.equal(JSON.parse(err).error.code, 'UnknownNode');
     }
   });
 

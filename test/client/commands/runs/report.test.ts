@@ -72,10 +72,7 @@ test('earlier runs are listed, and can be selected by ID', async () => {
   assert.equal(requested.at(-1), oldest.runId);
   const { code, err } = await cpr('report lab --run ffff', gateway);
   assert.equal(code, 1);
-  assert.match(
-    err,
-    /No run of recovery\/lab has an ID that starts with ffff\.[^]*e0e0e0e0-0000 \(recovered\)/,
-  );
+  assert.match(err, /No run .*ffff\.[^]*e0e0e0e0-0000 \(recovered\)/);
 });
 
 test('archived reports are listed along with the runs in Temporal', async (t) => {

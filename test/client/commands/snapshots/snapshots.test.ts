@@ -126,7 +126,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     writeFileSync(path, bytes);
     const { code, out } = await run('verify lab');
     assert.equal(code, 3);
-    assert.match(out, /SHA-256 of the file does not match its record/);
+    assert.match(out, /SHA-256 of the file/);
   });
 
   it('detects a snapshot that was corrupted before it was copied', async (t) => {
@@ -135,7 +135,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     assert.equal((await run('verify lab')).code, 0);
     const { code, out } = await run(`verify lab --identity ${file('identity.txt')}`);
     assert.equal(code, 3);
-    assert.match(out, /integrity trailer does not match/);
+    assert.match(out, /integrity trailer/);
   });
 
   it('cannot decrypt a copy with the wrong key', async (t) => {

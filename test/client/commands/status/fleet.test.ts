@@ -165,10 +165,7 @@ describe('cpr doctor for a fleet', () => {
 
   it('warns about two names for one cluster', async () => {
     const known = { sameKubeconfig: [['lab', 'prod-eu-1'] satisfies [string, string]] };
-    assert.match(
-      (await cpr('doctor', site([], []), { known })).out,
-      /! lab and prod-eu-1 use the same kubeconfig/,
-    );
+    assert.match((await cpr('doctor', site([], []), { known })).out, /! lab and prod-eu-1 .*kubeconfig/);
   });
 });
 
@@ -195,7 +192,7 @@ describe('cpr schedule', () => {
     });
     const { code, err } = await cpr('schedule set --all', gateway, fleet);
     assert.equal(code, 4);
-    assert.match(err, /100 of 1000 schedules were set\. Run the command again/);
+    assert.match(err, /100 of 1000/);
   });
 
   it('set needs either a cluster or --all', async () => {

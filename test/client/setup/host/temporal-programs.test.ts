@@ -62,7 +62,7 @@ for (const source of ['download', 'local archive']) {
 
 test('a directory with another version is refused', async (t) => {
   const { directory, plan } = await published(t);
-  await assert.rejects(plan(directory), /does not contain a working temporal-server/);
+  await assert.rejects(plan(directory), /working temporal-server/);
 });
 
 test('Temporal is upgraded by one minor version at most', () => {

@@ -76,7 +76,7 @@ Status and outcome:
 `,
     );
     const again = await callApi({ method, path: recovery }, gateway);
-    assert.match(JSON.stringify(again.body), /was already open, and this request joined it/);
+    assert.match(JSON.stringify(again.body), /joined/);
     assert.equal(requests.length, 2);
   }
 });

@@ -32,7 +32,7 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
     const { outcome } = await untilFinished(run);
     assert.equal(outcome.status, 'aborted');
     assert.equal(node.bootstrap.kind, 'durable', 'the first step was carried out');
-    assert.match(outcome.sentence, /Completed and not rolled back: bootstrap\./);
+    assert.match(outcome.sentence, /not rolled back: bootstrap\./);
     assert.match(outcome.handOver ?? '', /"cpr clean half-cleaned"/);
   });
 

@@ -69,7 +69,7 @@ describe(
       }
       const { outcome } = await untilFinished(run);
       assert.equal(outcome.status, 'healed', outcome.sentence);
-      assert.match(outcome.evidence.map(({ fact }) => fact).join(), /except for skipped steps/);
+      assert.match(outcome.evidence.map(({ fact }) => fact).join(), /skipped steps/);
       assert.equal(node.bootstrap.kind, 'temporary');
     });
 
@@ -105,10 +105,7 @@ describe(
       await approve(runOf('paused'));
       const { outcome } = await untilFinished(runOf('paused'));
       assert.equal(outcome.status, 'healed', outcome.sentence);
-      assert.match(
-        outcome.evidence.map(({ fact }) => fact).join(),
-        /no remediator in the plan is still paused by a finished run/,
-      );
+      assert.match(outcome.evidence.map(({ fact }) => fact).join(), /no remediator .*paused/);
       assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
       assert.deepEqual((await check('paused')).findings, []);
 

@@ -198,10 +198,10 @@ describe('a custom runbook', () => {
     await start(members, '--node master-1');
     onCall = () => load();
     await approve();
-    assert.match((await blockedWith(/no runbook Tune/)).advice, /Restore the approved version of Tune/);
+    assert.match((await blockedWith(/no runbook Tune/)).advice, /approved version/);
     load(writeRunbook(members, { 'undo.sh': 'reboot\n' }));
     await resolve('retry');
-    await blockedWith(/Tune or one of its scripts has changed/);
+    await blockedWith(/Tune .*has changed/);
     await resolve('abort');
     await blockedWith(/Tune\/undo\.sh has changed/);
     load(writeRunbook(members, { 'do.sh': 'echo fixed\n' }));

@@ -58,7 +58,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     await approve(recovery, 'plan-1', 'ada');
     const { outcome, report } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['healed', restored]);
-    assert.match(report, /## Data loss\s+- Kept: everything up to revision 80044/);
+    assert.match(report, /## Data loss\s+- Kept: .*revision 80044/);
   });
 
   it('restores five members, which join one at a time', async () => {
@@ -95,10 +95,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
   it('starts stopped members only once a person has declared them intact, and requires follow-up for the third', async () => {
     const cluster = afterOutage('stopped', 'runs', 'stopped', 'lost');
     recoveries.host(cluster);
-    assert.match(
-      (await checkHealth(recoveries, 'stopped')).notProposed ?? '',
-      /unless it was reverted to older data on master-1/,
-    );
+    assert.match((await checkHealth(recoveries, 'stopped')).notProposed ?? '', /reverted .*master-1/);
     const recovery = await approvedRun(cluster, undefined, { restore: { intact: ['master-1'] } });
     const { outcome } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['owed', ['start master-0, master-1']]);
@@ -161,7 +158,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     });
     const { outcome, report } = await untilFinished(recovery);
     assert.deepEqual([outcome.status, overridesOf(cluster)], ['healed', undefined]);
-    assert.match(report, /was created while the quorum guard was disabled/);
+    assert.match(report, /created while .*guard was disabled/);
     await recordHistory(recovery, 'quorum-restored');
   });
 

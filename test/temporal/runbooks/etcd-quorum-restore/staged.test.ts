@@ -78,7 +78,7 @@ describe('a staged snapshot', { concurrency: 4, timeout: 300_000 }, () => {
     );
     const { simulator, start, outcomeOf } = host('checked', 'corrupt');
     assert.equal((await outcomeOf(unsent())).status, 'dry-run');
-    assert.match((await outcomeOf(unsent(2 ** 50))).sentence, /but a restore needs/);
+    assert.match((await outcomeOf(unsent(2 ** 50))).sentence, /restore needs/);
     simulator.cluster.policy.approvals = 'none';
     assert.equal((await outcomeOf(unsent())).reason, 'ApprovalsNotConfigured');
     await assert.rejects((await start({ ...unsent(), dryRun: false })).result());

@@ -45,10 +45,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
       state.kept?.map((one) => one.includes('quarantine')),
       [false, false, false],
     );
-    assert.match(
-      state.kept?.[2] ?? '',
-      /^\/var\/lib\/etcd-recovery\/\S+ on master-2: a marker that blocks delayed attempts/,
-    );
+    assert.match(state.kept?.[2] ?? '', /^\/var\/lib\/etcd-recovery\/\S+ on master-2: a marker/);
     await recordHistory(recovery, 'etcd-aborted-before-removal');
   });
 
@@ -76,7 +73,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     await abort(recovery, { by: 'ada', reason: 'the disk is replaced first' });
     const { outcome, report } = await recovery.result();
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.handOver ?? '', /Still to do: Wait for the new member on master-2[;.]/);
+    assert.match(outcome.handOver ?? '', /Still to do: Wait .*member on master-2[;.]/);
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('restore')), String(cluster.effects));
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);

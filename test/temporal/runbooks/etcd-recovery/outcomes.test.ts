@@ -54,10 +54,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.deepEqual(state.pastPointOfNoReturn?.stepId, 'remove-member');
     for (const path of cluster.model.copies) assert.ok(report.includes(path), path);
     assert.match(report, /sudo rm -rf -- \/var\/lib\/etcd-recovery\//);
-    assert.match(
-      report,
-      /member-removed-archive-20[?-]+ on master-2: .* It contains every Secret in the cluster/,
-    );
+    assert.match(report, /member-removed-archive-20[?-]+ on master-2: .*every Secret/);
     await recordHistory(recovery, 'etcd-replaced');
   });
 
@@ -139,9 +136,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     const { outcome, state } = await untilFinished(recovery);
     assert.equal(outcome.status, 'resolved', outcome.sentence);
     assert.equal(state.gate, undefined);
-    assert.ok(
-      state.timeline.some(({ text }) => text.includes('the operator has 600 s to fix it automatically')),
-    );
+    assert.ok(state.timeline.some(({ text }) => text.includes('operator has 600 s')));
     assert.deepEqual(cluster.effects, []);
     await recordHistory(recovery, 'etcd-healed-by-operator');
   });

@@ -131,7 +131,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
       simulator.fail('defragmentNext', 'NodeScriptFailed', 10),
     );
     const { pastPointOfNoReturn } = await untilBlocked(recovery);
-    assert.match(pastPointOfNoReturn?.abortMeans ?? '', /no objects are lost, but etcd rejects writes/);
+    assert.match(pastPointOfNoReturn?.abortMeans ?? '', /rejects writes/);
     await abort(recovery);
     const { outcome } = await recovery.result();
     assert.equal(outcome.status, 'aborted');

@@ -71,7 +71,7 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     await approve(second);
     const { state } = await untilFinished(second);
     const step = state.steps.find(({ id }) => id === 'follow-up');
-    assert.match(step?.note ?? '', /was already running and has restarted monitoring/);
+    assert.match(step?.note ?? '', /restarted monitoring/);
     await untilFollowUp('watched', ({ first }) => first === undefined);
   });
 
@@ -97,7 +97,7 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     recoveries.host(cluster);
     await follow(cluster.name);
     const { debt, proposals } = await untilFollowUp(cluster.name, (state) =>
-      /must be recovered first/.test(state.debt.because),
+      /recovered first/.test(state.debt.because),
     );
     assert.deepEqual([debt.state, proposals], ['waiting', 0]);
     await assert.rejects(

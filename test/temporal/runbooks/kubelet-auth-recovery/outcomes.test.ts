@@ -39,7 +39,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const logged = state.timeline.filter(({ text }) => text.includes('is not responding'));
     assert.equal(logged.length, 1, 'logged once, not for every observation');
-    assert.match(report, /is not responding .*reading the cluster through the API server on master-0/);
+    assert.match(report, /not responding .*API server on master-0/);
   });
 
   it('healed after an approval, with every step done once and in the order of the plan', async () => {

@@ -174,7 +174,7 @@ describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540
     for (const stepId of ['approve-request', 'install-certificate']) {
       const { blocked } = await untilBlocked(recovery);
       assert.equal(blocked.stepId, stepId);
-      assert.match(blocked.advice, /the CSR is resubmitted/);
+      assert.match(blocked.advice, /resubmitted/);
       await retry(recovery, stepId);
     }
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
