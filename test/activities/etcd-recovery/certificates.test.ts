@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { renewCertificates } from '../../../activities/etcd-recovery/certificates.ts';
+import { deleteSecret, renewCertificates } from '../../../activities/etcd-recovery/certificates.ts';
 import { forceRedeployment } from '../../../activities/etcd-recovery/redeploy.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
 import type { CertificateRenewal } from '../../../domain/run/etcd/parameters.ts';
@@ -120,6 +120,14 @@ describe('deleting stale certificates', { concurrency: 4 }, () => {
     };
     assert.equal((await renewCertificates(access, parametersFor('delete-secrets', [peer]))).changed, false);
     assert.ok(api.objects.has(`${root}/${peer}`));
+  });
+
+  it('does not delete a Secret whose UID is unknown', async () => {
+    const secret = { metadata: { resourceVersion: '1' } };
+    await assert.rejects(deleteSecret({} as never, peer, secret), {
+      type: 'PreconditionFailed',
+      message: /UID/,
+    });
   });
 
   it('deletes nothing that belongs to another master', async (t) => {

@@ -107,6 +107,11 @@ const refusals: [RegExp, args: string, change?: (on: FakeNode) => void][] = [
   [/has changed since/, 'localhost etcd.yaml=00'],
   [/could not query etcd/, '192.0.2.3'],
   [/has its old address/, 'localhost', (on) => fakeCommand(on, 'ip', `echo '2: eth0 inet ${from}/24'`)],
+  [
+    /does not have the address/,
+    'localhost',
+    (on) => fakeCommand(on, 'ip', "echo '2: eth0 inet 192.0.2.99/24'"),
+  ],
   [/etcd would reject it/, '192.0.2.2', (on) => fakeCommand(on, 'ip', `echo '2: eth0 inet ${to}/24'`)],
   [/lists other members/, 'localhost', (on) => on.write(database, databaseOf(membersOf(0, 1, 2)))],
   [/is not that of the member/, '192.0.2.2', (on) => on.write('fake/member.json', '{"ID":"7"}')],

@@ -109,6 +109,16 @@ describe('restoring files', { concurrency: 4 }, () => {
   });
 });
 
+it('a masked unit is neither enabled nor started', async (t) => {
+  const { node, run } = nodeWith(t, 'bad');
+  node.unit({ LoadState: 'masked', ActiveState: 'inactive' });
+  await assert.rejects(run('start-units.sh', 'run', 'kubelet', 'enable'), /kubelet.service is masked/);
+  assert.deepEqual(
+    node.calls().filter((call) => /^systemctl (enable|start|restart)/.test(call)),
+    [],
+  );
+});
+
 describe('reverting differences', { concurrency: 4 }, () => {
   it('asks for the new content once, keeps it for a retry, and rolls back', async (t) => {
     const { node } = nodeWith(t, 'bad');

@@ -104,6 +104,7 @@ const refusals: [string, RegExp, ...Change[]][] = [
     /could check/,
     ({ masters }) => masters.map(({ view }) => (view.reach = unknown('timed out', 'etcd'))),
   ],
+  ['EvidenceIncomplete', /settings.*timed out/, ({ join }) => (join!.source = unknown('timed out', 'ssh'))],
   ['EvidenceIncomplete', /completely/, ({ old }) => (old!.nodeUid = unknown('Forbidden', 'GET'))],
   [
     'JoinNotPossible',
