@@ -40,7 +40,7 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
     },
     /container runtime/,
   ],
-  ['the API is unreachable', apiUnreachable, /./],
+  ['the API is unreachable', apiUnreachable, /Node master-0: .*ECONNREFUSED/],
   [
     'one of the node’s manifests has been moved away',
     (seen) => {
