@@ -1,4 +1,6 @@
-import type { Conclusion, NodeRef, RunRef } from '../../domain/run/activities.ts';
+import type { ActivityResult, Conclusion, NodeRef, RunRef } from '../../domain/run/activities.ts';
+import type { FileWithHash } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import type { NextCredential } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import {
   type ApproveCsrInput,
   approveKubeletCsr,
@@ -7,9 +9,11 @@ import {
 } from '../cluster/kubelet/approve-csr.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from '../cluster/kubelet/back-up.ts';
 import { restartKubelet } from '../cluster/kubelet/restart.ts';
+import { runScript } from '../cluster/kubelet/run-script.ts';
 import { bindTo, type ClusterRegistry } from '../common/cluster-registry.ts';
 import { ourName } from '../common/our-name.ts';
 import { withNode } from '../common/worker-access.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { installBootstrapCredential, installDurableBootstrap } from './install-bootstrap.ts';
 import {
   approveOwnRequest,
@@ -20,7 +24,6 @@ import {
   relinkCertificate,
   signKubeletCertificate,
 } from './manual-csr.ts';
-import { lendAdmin, withdrawAdmin } from './temporary-admin.ts';
 
 type OnNode = NodeRef & Partial<Pick<RunRef, 'scripts'>>;
 
@@ -55,3 +58,40 @@ export function createKubeletActivities(registry: ClusterRegistry) {
 }
 
 export type KubeletActivities = ReturnType<typeof createKubeletActivities>;
+
+/** Break-glass: gives the kubelet a copy of an admin kubeconfig that is on this master. */
+async function lendAdmin(
+  access: ClusterAccess,
+  input: RunRef & {
+    admin: FileWithHash;
+    place: 'bootstrap' | 'kubeconfig';
+    /** Hash of the bootstrap kubeconfig that may be replaced, or `missing`. */
+    expectedBootstrapSha256: string;
+  },
+): Promise<ActivityResult> {
+  const { node, admin, place, expectedBootstrapSha256 } = input;
+  const args = [admin.path, admin.sha256, place, expectedBootstrapSha256];
+  const { changed } = await runScript(access, input, 'install-admin.sh', args);
+  const what = place === 'bootstrap' ? 'bootstrap kubeconfig' : 'kubeconfig';
+  const sentence = changed
+    ? `BREAK-GLASS: the kubelet's ${what} on ${node} is now a copy of ${admin.path}`
+    : `the kubelet's ${what} on ${node} was already a copy of ${admin.path}`;
+  return { changed, sentence };
+}
+
+/**
+ * Removes cluster-admin from the kubelet's kubeconfig and client certificates, but not from the bootstrap kubeconfig.
+ * `means` is the credential the kubelet will use instead, checked immediately before; throws `PreconditionFailed` if
+ * the API server rejects it.
+ */
+async function withdrawAdmin(
+  access: ClusterAccess,
+  input: RunRef & { means: NextCredential },
+): Promise<ActivityResult> {
+  const { changed, values } = await runScript(access, input, 'withdraw-admin.sh', [input.means]);
+  const removed = (values['removed'] ?? '').split(' ').join(', ');
+  const sentence = changed
+    ? `cluster-admin was removed from ${removed} on ${input.node}`
+    : `cluster-admin was already removed on ${input.node}`;
+  return { changed, sentence };
+}

@@ -5,8 +5,13 @@ import { platformOf } from '../../domain/platform/index.ts';
 import type { Platform, PlatformName } from '../../domain/platform/platform.ts';
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
-import { buildCaBundle } from './cluster/ca-bundle.ts';
-import { chooseAddresses, type ClusterInfo, inspectCluster, readChangedApiPorts } from './cluster/inspect.ts';
+import {
+  buildCaBundle,
+  chooseAddresses,
+  type ClusterInfo,
+  inspectCluster,
+  readChangedApiPorts,
+} from './cluster/inspect.ts';
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { identifyPlatform } from './cluster/platform.ts';

@@ -1,3 +1,4 @@
+import { createPublicKey, hash } from 'node:crypto';
 import { controlPlanePorts, type FileSystem, type HostState } from '../../../domain/cluster/host/host.ts';
 import type { Programs } from '../../../domain/cluster/host/programs.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
@@ -18,7 +19,6 @@ import { parseConfiguration } from './parse-configuration.ts';
 import { parseBlockedPorts } from './parse-firewall.ts';
 import { parseProbes } from './parse-probes.ts';
 import { parseHostUnit, parsePrograms } from './parse-programs.ts';
-import { parsePublicKeys } from './parse-public-keys.ts';
 
 export interface HostObservation {
   host: HostState;
@@ -145,4 +145,16 @@ function parseMemory(meminfo: string): Pick<HostState, 'memory'> {
   const bytesOf = (name: string) => 1024 * Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(meminfo)?.[1]);
   const [totalBytes, availableBytes] = [bytesOf('MemTotal'), bytesOf('MemAvailable')];
   return Number.isNaN(totalBytes + availableBytes) ? {} : { memory: { totalBytes, availableBytes } };
+}
+
+/** The start of the SHA-256 of each key in DER. Undefined unless there is a key and all are valid. */
+function parsePublicKeys(text: string): string[] | undefined {
+  const [, ...blocks] = text.split('-----BEGIN ');
+  try {
+    const keys = blocks.map((block) => createPublicKey(`-----BEGIN ${block}`));
+    const sums = keys.map((key) => hash('sha256', key.export({ type: 'spki', format: 'der' })).slice(0, 12));
+    return sums.length > 0 ? [...new Set(sums)].toSorted() : undefined;
+  } catch {
+    return undefined;
+  }
 }

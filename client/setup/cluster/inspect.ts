@@ -5,7 +5,11 @@ import { apiPortOf } from '../../../activities/connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../../activities/connections/api/kubernetes.ts';
 import { listAll } from '../../../activities/connections/objects/lists.ts';
 import { internalAddress } from '../../../activities/connections/objects/node-address.ts';
-import type { NodeObject, ObjectMeta } from '../../../activities/connections/objects/objects.ts';
+import type {
+  NodeObject,
+  ObjectMeta,
+  SecretObject,
+} from '../../../activities/connections/objects/objects.ts';
 import {
   listMachineHealthChecks,
   listMachines,
@@ -21,6 +25,7 @@ import {
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { type Managed, managerOf } from '../../../domain/platform/cluster-api.ts';
 import { setupFailed, setupRefused } from '../error.ts';
+import { certificatesIn, readEndpoint } from '../files/kubeconfig.ts';
 
 /** Cluster details that setup needs. */
 export interface ClusterInfo extends Managed {
@@ -165,4 +170,24 @@ export async function readChangedApiPorts(
 
 function labelsOf(objects: { metadata?: ObjectMeta }[]): Record<string, string>[] {
   return objects.map(({ metadata }) => metadata?.labels ?? {});
+}
+
+const secretPath = '/api/v1/namespaces/openshift-kube-apiserver/secrets/node-kubeconfigs';
+
+/**
+ * Returns the CAs from the administrator's kubeconfig, plus the CAs of each master's localhost serving certificate,
+ * which `cpr` needs when the API endpoint is down. The secret also holds an admin key; only certificates are returned.
+ */
+export async function buildCaBundle(api: Kubernetes, given: string): Promise<string> {
+  const secret = await orUndefined(api.get<SecretObject>(secretPath));
+  const bundles = Object.values(secret?.data ?? {}).flatMap(
+    (file) => readEndpoint(Buffer.from(file, 'base64'))?.authorities ?? [],
+  );
+  // Matches `kube-apiserver-localhost-signer`, `…_localhost-serving-signer@…` (after rotation) and
+  // `…_localhost-recovery-serving-signer@…`.
+  const local = [...certificatesIn(bundles.join('\n'))].filter(([, { subject }]) =>
+    /localhost/.test(subject),
+  );
+  const all = new Map([...certificatesIn(given), ...local]);
+  return [...all.values()].map((certificate) => `${certificate.toString().trim()}\n`).join('');
 }

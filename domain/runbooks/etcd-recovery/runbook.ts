@@ -3,7 +3,7 @@ import { defineRunbook } from '../../run/define-runbook.ts';
 import { etcdRefusals } from '../../run/etcd/refusals.ts';
 import { listOf } from '../../text.ts';
 import { decideEtcdRecovery } from './decide.ts';
-import { summaryOfEtcdPlan } from './plan/summary.ts';
+import { summaryOfEtcdPlan } from './plan/plan.ts';
 import { etcdSteps } from './steps.ts';
 
 /** Findings that take down all of etcd. If no runbook fixes one, the refusal explains what to do. */

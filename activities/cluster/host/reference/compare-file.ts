@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { type Difference, onlyThis, referenceNames } from '../../../../domain/cluster/host/differences.ts';
 import { components } from '../../../../domain/cluster/host/programs.ts';
 import { redact } from '../../../common/redact.ts';
-import { redactAgainst } from '../changes/redact-setting.ts';
+import { redactAgainst, redactSetting } from '../changes/redact-setting.ts';
 import { riskOf } from './consequences.ts';
 import { defectiveEdits, defectsIn } from './defects.ts';
 import { applyEdits, type Edit, editsBetween, indentOf, keyOf } from './edits.ts';
@@ -15,7 +15,6 @@ import {
   type Sources,
 } from './references.ts';
 import { manifestOf, type TrackedFile } from './settings.ts';
-import { symptomsOf } from './symptoms.ts';
 import { historyOf } from './working-pod.ts';
 
 /** A difference, and how to revert it. Only `difference` may leave the activity. */
@@ -247,4 +246,31 @@ function settingOf({ start, found, expected }: Edit, text: string): string {
     indent = own;
   }
   return path.join('.');
+}
+
+/** Limits the number of symptoms, because the observation is stored in Temporal. */
+const MAX_SYMPTOMS = 10;
+
+/** The words by which an error can point to an edit without quoting it. `text`: the edited file. */
+function symptomsOf({ found, expected }: Edit, text: string): string[] {
+  const [own, wanted] = [found.join('\n'), expected.join('\n')];
+  const addsProxy = /\bhttps?_proxy\b/i.test(own) && wanted === '';
+  const changesEncryption = wanted.includes('--encryption-provider-config');
+  return [
+    ...(addsProxy ? ['proxyconnect'] : []),
+    ...(changesEncryption ? ['tried to read encrypted data'] : []),
+    ...tablesNamedBy(own, text).flatMap(pathsIn),
+  ].slice(0, MAX_SYMPTOMS);
+}
+
+/** A TOML setting can select tables by name, as `default_runtime_name` does. */
+function tablesNamedBy(setting: string, text: string): string[] {
+  const [, name] = /^\s*\w+\s*=\s*["']([\w-]+)["']$/.exec(setting) ?? [];
+  if (name === undefined) return [];
+  const header = new RegExp(`^\\s*\\[.*\\.["']?${name}["']?[.\\]]`);
+  return text.split(/^(?=[ \t]*\[)/m).filter((table) => header.test(table));
+}
+
+function pathsIn(table: string): string[] {
+  return table.split('\n').flatMap((line) => redactSetting(line).match(/(?<=["'])(\/[\w.-]+){2,}/g) ?? []);
 }

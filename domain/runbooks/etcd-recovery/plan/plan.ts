@@ -1,4 +1,5 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import type { FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
 import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import { isUnreviewedRelease } from '../../../cluster/etcd/operator/kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
@@ -23,7 +24,7 @@ export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFail
     because: `${fault.sentence}. ${recoveryOn(params).describe(params).because}`,
     steps: planSteps(etcdSteps, { ...input, pins: params }, fault.node),
     proof: successCriteriaFor(params),
-    residualRisk: residualRisk(params, assessment),
+    residualRisk: residualRiskOf(params, assessment),
     pins: params,
   };
 }
@@ -42,7 +43,10 @@ function successCriteriaFor(params: EtcdParameters): string[] {
   ];
 }
 
-function residualRisk(params: EtcdParameters, { clusterView, observation, deferred }: Assessment): string[] {
+function residualRiskOf(
+  params: EtcdParameters,
+  { clusterView, observation, deferred }: Assessment,
+): string[] {
   const { target, executor, runId, strategy } = params;
   const quarantine = quarantineDirectory(params, target.node);
   const voters = observation.masters.length - deferred.length;
@@ -100,3 +104,34 @@ function versionRisks(versions: string[], replaces: boolean): string[] {
     return risks;
   });
 }
+
+export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }: EtcdPlan) {
+  const { cause } = pins;
+  const { plan, done } = recoveryOn(pins).describe(pins);
+  const rolls = steps.some(({ id }) => id === 'await-rollout');
+  return {
+    title: `etcd on ${target} ${faults[cause]}`,
+    // Drops the last sentence, which describes the plan.
+    problem: because.replace(/(?<=\.) [^.]*\.$/, ''),
+    plan,
+    done,
+    impact: [
+      ...residualRisk.filter((risk) => risk.startsWith('Until ')),
+      ...(rolls ? ['The operator restarts etcd on the masters, one at a time.'] : []),
+    ].join(' '),
+    success: `Recovered when all ${pins.survivors.length + 1} members are healthy and have the same data.`,
+    afterwards:
+      cause === 'address-changed'
+        ? 'Find out why the address changed, and what still uses the old address.'
+        : 'Find the root cause of the member failure, or it will recur.',
+  };
+}
+
+const faults: Record<FaultKind, string> = {
+  'address-changed': 'had an old address',
+  'data-lost': 'lost its data',
+  'data-corrupt': 'had corrupt data',
+  certificate: 'had unusable certificates',
+  manifest: 'had an unusable manifest',
+  'not-rejoined': 'had not rejoined the cluster',
+};
