@@ -28,7 +28,7 @@ export const EARLIER_FAULTS: readonly ScriptedFault[] = [
   // The scheduler keeps its lease but cannot list anything, because its ClusterRoleBinding was deleted.
   {
     name: 'scheduler-binding-deleted',
-    cause: 'ComponentErrors',
+    cause: 'DefaultPermissionsMissing',
     inject: async (lab) => {
       await removeAll(lab.api, SCHEDULER_BINDING);
       // Open watches are not authorized again, and would last for up to ten minutes.

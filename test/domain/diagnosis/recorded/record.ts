@@ -84,7 +84,8 @@ async function record(fixture: LabFixture, name: string, fault: RecordedFault): 
   if (summary !== (expected ?? summary)) problems.push(`expected "${expected}", found "${summary}"`);
   if (problems.length > 0) throw new Error(problems.join('; '));
   mkdirSync(dirname(pathOf(name)), { recursive: true });
-  writeFileSync(pathOf(name), gzipSync(JSON.stringify(await recordingOf(fixture, workflowId))));
+  const text = JSON.stringify(await recordingOf(fixture, workflowId));
+  writeFileSync(pathOf(name), gzipSync(text.replaceAll(fixture.lab.dir, '/lab')));
   const entries = Object.entries({ ...readExpected(), [name]: summary });
   const sorted = Object.fromEntries(entries.toSorted(([one], [other]) => one.localeCompare(other, 'en')));
   writeFileSync(expectedPath, `${JSON.stringify(sorted, null, 2)}\n`);
