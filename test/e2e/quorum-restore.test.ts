@@ -12,7 +12,7 @@ import { startWriter } from '../lab/support/writer.ts';
 const restore = await openRestoreFixture(labs.openshift);
 const { lab, fixture } = restore;
 
-// test/lab/etcd-files.test.ts runs the same cases with etcd 3.5.
+// test/lab/no-operators/etcd-files.test.ts runs the same cases with etcd 3.5.
 describe('preparing a restore with etcd 3.6', () => testPrepareRestore(lab));
 
 test('EtcdQuorumRestore restores from the only survivor while every mutating activity runs twice', async (t) => {

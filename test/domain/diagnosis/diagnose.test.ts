@@ -104,7 +104,7 @@ for (const [name, expected, change, text] of faults) {
   });
 }
 
-/** Covered in etcd.test.ts, outages.test.ts, backups.test.ts and test/must-gather/incidents.test.ts. */
+/** Covered in etcd.test.ts, outages.test.ts, backups.test.ts and test/client/must-gather/incidents.test.ts. */
 const coveredElsewhere =
   /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MasterReset|HostKeyRejected|NodeNameChanged|EtcdPeerUrlStale|StaticPodMisconfigured|ConfigurationDiffers|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck|Backup)/;
 

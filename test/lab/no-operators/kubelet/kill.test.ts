@@ -39,7 +39,7 @@ const expectedJournal = [
   /^concluded: healed$/,
 ];
 
-/** Two of the worst moments. The others are in test/lab-long/kubelet/adverse-conditions.test.ts. */
+/** Two of the worst moments. The others are in adverse-conditions.test.ts. */
 test('the worker is killed before it receives the CSR approval response: the CSR is approved only once', async () => {
   const held = proxy.holdNext('PUT', /certificatesigningrequests\/[^/]+\/approval$/);
   await recoverWithTwoWorkers(async (worker, recovery) => {
