@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import type { ActivityResult, RunRef } from '../../domain/run/activities.ts';
+import { type ActivityResult, type RunRef, verifiedResult } from '../../domain/run/activities.ts';
 import type { WaitText } from '../../domain/run/postconditions/postcondition.ts';
 import type { DecisionInput } from '../../domain/run/runbook.ts';
 import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
@@ -112,7 +112,7 @@ async function verifyConditions(
     soakMs,
     action.timeoutSeconds * 1000 + soakMs,
   );
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
+  return { ...verifiedResult(proofs), proofs };
 }
 
 async function checkOtherMasters(dependencies: Dependencies, input: ActionInput) {

@@ -1,7 +1,7 @@
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { headlineOf } from '../../domain/diagnosis/finding.ts';
 import { findRemainingFault } from '../../domain/diagnosis/repairs/remaining-fault.ts';
-import type { ActivityResult } from '../../domain/run/activities.ts';
+import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import { evaluateConditions } from '../../domain/run/scripted/conditions.ts';
@@ -103,8 +103,7 @@ export function repairFailure(missing: string, { isUnobserved }: RepairCheck): E
 
 export function repairResult({ proofs, remainingFault }: RepairCheck): ActivityResult {
   return {
-    changed: false,
-    sentence: `Verified: ${proofs.join('; ')}`,
+    ...verifiedResult(proofs),
     proofs,
     ...(remainingFault && { remainingFault }),
   };

@@ -19,10 +19,10 @@ export const procedures: Record<string, (plan: never) => Procedure> = {
   ControlPlaneCertificates: renewCertificates,
   ControlPlaneRebuild: rebuild,
   EtcdQuorumRestore: restoreQuorum,
-  EtcdRecovery: recoverMember,
+  EtcdRecovery: (plan) => recoverMember(plan, {}),
   EtcdSpace: freeSpace,
   KubeletAuthRecovery: recoverKubelet,
-  KubeletRestart: restartKubelet,
+  KubeletRestart: (plan) => restartKubelet(plan, () => undefined),
   MasterReplacement: replaceMaster,
   NodeCertificates: approveCsrs,
 };

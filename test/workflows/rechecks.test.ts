@@ -183,7 +183,7 @@ describe('a step stops', () => {
 
   it('before it reports the quorum guard as restored, if the override is still set', async (t) => {
     const { run } = approvedRun(t, { readLease: () => ({ state: 'held', back: '' }) });
-    await assert.rejects(recoverMember(plan)['override-lease'].rollback!(stepOf(run)), {
+    await assert.rejects(recoverMember(plan, {})['override-lease'].rollback!(stepOf(run)), {
       type: 'LeaseForeign',
     });
   });

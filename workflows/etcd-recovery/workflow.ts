@@ -51,7 +51,7 @@ const rolloutMs = 20 * 60_000;
 const settleMs = 40 * 60_000;
 
 /** The steps in order. A plan contains only those that its fault and its platform need. */
-export function recoverMember(plan: EtcdPlan, memory: Memory = {}): Procedure<EtcdStepId> {
+export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdStepId> {
   const { cluster, target, pins } = plan;
   const { abortMeans } = recoveryOn(pins);
   const approved = { cluster, pins };

@@ -37,7 +37,7 @@ const recoveryTimeMs = 4 * 60_000;
 /** The steps in order. `lastHang` returns the hang that the latest observation found on the plan's node. */
 export function restartKubelet(
   plan: KubeletRestartPlan,
-  lastHang: () => string | undefined = () => undefined,
+  lastHang: () => string | undefined,
 ): Procedure<KubeletRestartStepId> {
   const { failedMasters, cannotReport, etcdWasUnhealthy, stall } = plan.pins;
   const onNode = runRefOf(plan);

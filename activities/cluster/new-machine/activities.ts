@@ -1,3 +1,4 @@
+import { verifiedResult } from '../../../domain/run/activities.ts';
 import { verifyNewMaster } from '../../../domain/run/postconditions/new-master.ts';
 import { type ClusterRegistry, withCluster } from '../../common/cluster-registry.ts';
 import { failure } from '../../common/failure.ts';
@@ -51,5 +52,5 @@ async function verify({ cluster, transport, signal }: ClusterAccess, { pins, oth
       signal,
     },
   );
-  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
+  return { ...verifiedResult(proofs), proofs };
 }
