@@ -1,9 +1,16 @@
-import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker';
+import { join } from 'node:path';
+import { Client } from '@temporalio/client';
+import type { DataConverter } from '@temporalio/common';
+import { type NativeConnection, Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
 import { withRoutineChecks } from '../activities/cluster/control-plane/routine-check.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/engine/decide/index.ts';
 import { runHistoryActivities } from '../activities/engine/temporal/activities.ts';
+import { stateDirectory } from '../lib/files.ts';
 import { runbookQueue } from '../workflows/messages.ts';
+import { followRuns } from './approvals/follow-runs.ts';
+import { openReceipts } from './approvals/receipts.ts';
+import type { Verifier } from './approvals/verify-approval.ts';
 import type { WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
 import { commonGuards, guards } from './interceptors/guards.ts';
@@ -24,6 +31,9 @@ export interface WorkersOptions extends Selection {
   identity?: string;
   /** How long running activities may continue after `stop()`. */
   shutdownGraceMs?: number;
+  /** Where verified approvals are recorded. Defaults to `approvals/` in the state directory. */
+  receiptDirectory?: string;
+  dataConverter?: DataConverter;
 }
 
 export interface RunningWorkers {
@@ -43,6 +53,9 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
   const { decide, touch } = split(options.activities);
   // Hashes the bundle, so it is computed once for all queues.
   const version = workerVersion(options.bundle);
+  const served = Object.values(queues).flat();
+  const signed = served.filter((name) => options.inventory.clusters[name]?.policy.approvals === 'signed');
+  const verifier = signed.length > 0 ? await createVerifier(options) : undefined;
   const workers = options.only === 'clusters' ? [] : [await runbookWorker(options, version, decide)];
   for (const [taskQueue, clusters] of Object.entries(queues)) {
     const entries = clusters.flatMap((name) => options.inventory.clusters[name] ?? []);
@@ -54,14 +67,24 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
           ...touch,
           observeControlPlane: withRoutineChecks(options.activities.observeControlPlane),
         },
-        interceptors: { activity: [limitChecks(), ...guards(entries)] },
+        interceptors: { activity: [limitChecks(), ...guards(entries, verifier)] },
         // More than a cluster ever uses, so the activities of unresponsive clusters cannot take all slots of a queue.
         maxConcurrentActivityTaskExecutions: 10 * clusters.length,
         activityTaskPollerBehavior: { type: 'simple-maximum', maximum: pollsFor(clusters) },
       }),
     );
   }
-  return { ...run(workers), clusters: Object.values(queues).flat() };
+  const stopped = new AbortController();
+  const { connection, namespace, dataConverter = {} } = options;
+  if (verifier)
+    void followRuns(verifier, new Client({ connection, namespace, dataConverter }), signed, stopped.signal);
+  return { ...run(workers, () => stopped.abort()), clusters: served };
+}
+
+async function createVerifier({ inventory, receiptDirectory }: WorkersOptions): Promise<Verifier> {
+  const directory = receiptDirectory ?? join(stateDirectory(process.env), 'approvals');
+  const receipts = await openReceipts(directory, (sentence) => Runtime.instance().logger.warn(sentence));
+  return { inventory, receipts, now: Date.now };
 }
 
 async function runbookWorker(options: WorkersOptions, version: string, decide: object): Promise<Worker> {
@@ -88,10 +111,11 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
 }
 
 function common(options: WorkersOptions, version: string): Omit<WorkerOptions, 'taskQueue'> {
-  const { connection, namespace, shutdownGraceMs = 10_000 } = options;
+  const { connection, namespace, dataConverter = {}, shutdownGraceMs = 10_000 } = options;
   return {
     connection,
     namespace,
+    dataConverter,
     identity: options.identity ?? `${ownIdentity}/${version}`,
     shutdownGraceTime: shutdownGraceMs,
     shutdownForceTime: shutdownGraceMs + 10_000,
@@ -101,8 +125,9 @@ function common(options: WorkersOptions, version: string): Omit<WorkerOptions, '
   };
 }
 
-function run(workers: Worker[]): Omit<RunningWorkers, 'clusters'> {
+function run(workers: Worker[], onStop: () => void): Omit<RunningWorkers, 'clusters'> {
   const stopAll = () => {
+    onStop();
     for (const worker of workers) if (worker.getState() === 'RUNNING') worker.shutdown();
   };
   const runs = workers.map((worker) =>

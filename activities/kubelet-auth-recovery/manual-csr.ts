@@ -46,11 +46,8 @@ export async function fileKubeletRequest(
   access: ClusterAccess,
   input: ManualCsrInput,
 ): Promise<ActivityResult & { name: string; uid: string }> {
-  const { node, runId, publicKeySha256 } = input;
-  const name = manualCsrName(runId, node);
-  const { values } = await runScript(access, input, 'make-kubelet-key.sh');
-  if (values['publicKeySha256'] !== publicKeySha256)
-    throw failure('PreconditionFailed', `${node}: the key differs from the one generated earlier`);
+  const name = manualCsrName(input.runId, input.node);
+  const request = await readOwnRequest(access, input);
   return await withApi(access, async (api) => {
     const existing = await readCsr(api, name);
     if (existing) {
@@ -59,7 +56,7 @@ export async function fileKubeletRequest(
       return { changed: false, sentence, name, uid: verifiedUid(existing, input) };
     }
     const created = await createCsr(api, name, {
-      request: Buffer.from(values['request'] ?? '', 'utf8').toString('base64'),
+      request: Buffer.from(request, 'utf8').toString('base64'),
       signerName: clientSigner,
       usages: ['digital signature', 'client auth'],
     }).catch(async (error: unknown) => {
@@ -73,6 +70,13 @@ export async function fileKubeletRequest(
   });
 }
 
+/** Returns the node's signing request. The plan cannot name the key, so the input is compared with the node. */
+async function readOwnRequest(access: ClusterAccess, input: ManualCsrInput): Promise<string> {
+  const { values } = await runScript(access, input, 'make-kubelet-key.sh');
+  if (values['publicKeySha256'] === input.publicKeySha256) return values['request'] ?? '';
+  throw failure('PreconditionFailed', `${input.node}: the key differs from the one generated earlier`);
+}
+
 /** Approves exactly this CSR if its public key matches the node's key, and waits for the certificate. */
 export async function approveOwnRequest(
   access: ClusterAccess,
@@ -81,6 +85,7 @@ export async function approveOwnRequest(
 ): Promise<ActivityResult> {
   const { uid } = input;
   const name = manualCsrName(input.runId, input.node);
+  await readOwnRequest(access, input);
   return await withApi(access, async (api) => {
     const isOwn = (csr: CsrObject) => verifiedUid(csr, input) === uid;
     const changed = await approveCsr(api, { name, uid }, isOwn, by);

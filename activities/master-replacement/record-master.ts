@@ -1,9 +1,11 @@
 import type { MasterEntry } from '../../domain/cluster/master-entry.ts';
+import { perPlatform } from '../../domain/platform/index.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { ReplacementParameters } from '../../domain/runbooks/master-replacement/parameters.ts';
 import { runScript } from '../cluster/etcd/run-script.ts';
-import { messageOf } from '../common/failure.ts';
+import { failure, messageOf } from '../common/failure.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { readRegistered } from './openshift/inspect.ts';
 
 export interface MasterChange {
   cluster: string;
@@ -32,6 +34,7 @@ export async function recordMaster(
   const { masters, session } = access.cluster;
   const { name, entry } = pins.machine;
   const old = pins.target.node;
+  await checkMachine(pins)(access, pins);
   if (name !== old) {
     await runScript(access, pins.executor.node, ['update-roles.sh', old, name], 60_000, pins.runId);
     delete masters[old];
@@ -47,3 +50,17 @@ export async function recordMaster(
     return { ...result, unsaved, next: `${unsaved}. ${pins.summary.afterwards}` };
   }
 }
+
+/** On kubeadm, the plan names the machine. On OpenShift, it appears only during the run, so no approval covers it. */
+const checkMachine = perPlatform<(access: ClusterAccess, pins: RecordInput['pins']) => Promise<void>>({
+  kubeadm: async () => {},
+  async openshift(access, { old, machine: { name, entry } }) {
+    const registered = await readRegistered(access);
+    if (!registered.known) throw failure('ApiUnreachable', `cannot read the Node ${name}: ${registered.why}`);
+    const addresses = registered.value.nodes.find((node) => node.name === name)?.internalIps ?? [];
+    const { address, ...rest } = entry;
+    const isInherited = ([key, value]: [string, unknown]) => old.entry[key as keyof MasterEntry] === value;
+    if (!addresses.includes(address) || !Object.entries(rest).every(isInherited))
+      throw failure('PreconditionFailed', `the cluster has no master Node ${name} at ${address}`);
+  },
+});

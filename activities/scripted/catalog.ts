@@ -8,8 +8,8 @@ import {
   scriptRunner,
 } from '../../domain/run/scripted/definition.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import { digestOf } from '../../lib/digest.ts';
 import { messageOf } from '../common/failure.ts';
-import { digestOf } from '../engine/decide/digest.ts';
 import { scriptHashes } from '../shell/scripts.ts';
 
 /** The scripted runbooks of a worker, as they were when it started. */

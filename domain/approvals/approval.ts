@@ -43,13 +43,23 @@ export interface ApprovalRequest {
   deadline: string;
   /** All accepted responses, including withdrawals and withdrawn approvals. */
   votes: RecordedResponse[];
+  /** Why the worker did not accept an earlier approval. */
+  askedAgainBecause?: string;
+  /** The plan is partly executed. Without this approval, the current step blocks. */
+  continuesRun?: true;
   /** Why the request no longer accepts responses, for example because its plan is running. */
   closed?: string;
 }
 
 export type ApprovalRequestState = 'open' | 'approved' | 'rejected' | 'expired';
 
-export function requiredApprovals(plan: Plan, policy: Policy): number {
+/** The number of approvals for a quorum restore, unless the inventory sets `votes.quorumRestore`. */
+export const quorumRestoreApprovals = 2;
+
+export function requiredApprovals(
+  plan: Pick<Plan, 'runbook' | 'votesAtLeast'> & { steps: { risk: Risk }[] },
+  policy: Policy,
+): number {
   const { quorumRestore } = policy.votes;
   if (plan.runbook === 'EtcdQuorumRestore' && quorumRestore !== undefined) return quorumRestore;
   const risk = riskOf(plan);

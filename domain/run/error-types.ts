@@ -20,8 +20,12 @@ export const activityErrorTypes = {
   /** Like `NotYetHealthy`, but the kubelet has no valid certificate of its own, so waiting would not help. */
   IdentityMissing: { retryable: false },
   NotYetHealthy: { retryable: false },
-  /** The activity was started outside a workflow, or would change a cluster that has `approvals: none`. */
+  /** The activity was started outside a workflow, is not part of the approved plan, or needs `approvals` to be set. */
   ActivityNotAllowed: { retryable: false },
+  /** The worker does not accept the run's approval, so the run asks for a new one. */
+  ApprovalRequired: { retryable: false },
+  /** Too much time has passed since the step's safety checks, or the worker has restarted. The step repeats them. */
+  RecheckOutdated: { retryable: false },
   /** Recoveries were paused before the activity started. Nothing changed, and the run waits. */
   BrakeOn: { retryable: false },
   /** A run on another Temporal server holds the lock on the masters, or has taken it over. */

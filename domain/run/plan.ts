@@ -63,7 +63,7 @@ export interface Change {
   diff?: string[];
 }
 
-export function riskOf(plan: Plan): Risk {
+export function riskOf(plan: Plan | { steps: Pick<PlanStep, 'risk'>[] }): Risk {
   const risks = plan.steps.map((step) => step.risk);
   if (risks.includes('break-glass')) return 'break-glass';
   return risks.includes('irreversible') ? 'irreversible' : 'reversible';

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
 import { planOf } from '../../domain/run/plan.ts';
@@ -8,6 +7,7 @@ import type { Verdict } from '../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
+import { digestOf } from '../../lib/digest.ts';
 import { observedAt, scripts } from './observations.ts';
 
 /** The ID of the deciding cleanup, which is itself an open run. */

@@ -1,10 +1,10 @@
-import { digestOf } from '../../activities/engine/decide/digest.ts';
 import type { KubeletEvidence, Observation } from '../../domain/cluster/observation.ts';
 import { decideRunbook } from '../../domain/run/decide.ts';
 import { defaultPolicy } from '../../domain/run/policy/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { KubeletDecision } from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
 import { kubeletAuthRecovery } from '../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { digestOf } from '../../lib/digest.ts';
 import { incidentOn, kubeletOf, scripts } from './observations.ts';
 
 /** Changes one thing about the incident on master-1: the observation or the decision input. */

@@ -15,7 +15,7 @@ import { restoreQuorum } from '../../workflows/etcd-quorum-restore/workflow.ts';
 import { freeSpace } from '../../workflows/etcd-space/workflow.ts';
 import * as workflows from '../../workflows/index.ts';
 import type { RecoveryInput } from '../../workflows/messages.ts';
-import { procedures } from '../support/procedures.ts';
+import { procedureOf } from '../../workflows/procedures.ts';
 
 const root = join(import.meta.dirname, '../..');
 const idsOf = (steps: readonly { id: string }[]) => [...new Set(steps.map(({ id }) => id))];
@@ -30,7 +30,7 @@ test('every runbook in the registry is a named workflow', () => {
 test('each procedure has the steps of its runbook, in the same order', () => {
   const pins = { target: {}, masters: [], workers: [] };
   const actionsOf = (name: string, platformName?: string) =>
-    Object.keys(procedures[name]!({ pins: { ...pins, platformName } } as never));
+    Object.keys(procedureOf({ runbook: name, pins: { ...pins, platformName } } as never));
   for (const { name, steps } of runbooks.filter(({ definition }) => !definition)) {
     if (name === 'MasterReplacement')
       for (const platformName of platformNames)

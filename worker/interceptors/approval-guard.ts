@@ -1,8 +1,11 @@
-import { Context } from '@temporalio/activity';
+import { Context, getClient } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { failure } from '../../activities/common/failure.ts';
+import { heartbeating } from '../../activities/common/heartbeat.ts';
 import type { Activities } from '../../activities/contract.ts';
 import type { Policy } from '../../domain/run/policy/policy.ts';
+import { authorize } from '../approvals/authorize.ts';
+import type { Verifier } from '../approvals/verify-approval.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { isBlockedByPause } from './pause-guard.ts';
 
@@ -41,5 +44,24 @@ export function guardApprovalMode(clusters: readonly GuardedCluster[]): Activity
       `this worker changes nothing in ${cluster}, because its inventory has \`approvals: none\`; to continue, set \`approvals\` and restart the worker`,
       { unbegun: attempt === 1 },
     );
+  });
+}
+
+/** A run resumes what it has paused even under `approvals: none`. With signatures, only an approved run may do so. */
+export function needsSignedApproval(activityType: string): boolean {
+  return needsApproval(activityType) || activityType === ('resumeRemediators' satisfies keyof Activities);
+}
+
+/** Enforces `approvals: signed`: every attempt of a change must be part of a plan whose signatures this worker verified. */
+export function guardSignedApprovals(verifier: Verifier): ActivityInterceptorsFactory {
+  return intercept(async (input, next) => {
+    const { activityType: activity, attempt, workflowExecution } = Context.current().info;
+    const cluster = requestedCluster(input) ?? '';
+    const isSigned = verifier.inventory.clusters[cluster]?.policy.approvals === 'signed';
+    if (!isSigned || !needsSignedApproval(activity)) return await next(input);
+    const request = { cluster, execution: workflowExecution!, activity, input: input.args[0] };
+    const refusal = await heartbeating(() => authorize(verifier, getClient(), request));
+    if (refusal) throw failure(refusal.type, refusal.message, { unbegun: attempt === 1 });
+    return await next(input);
   });
 }

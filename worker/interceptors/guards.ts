@@ -1,20 +1,37 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
 import { fieldsOf } from '../../domain/approvals/input.ts';
+import type { Verifier } from '../approvals/verify-approval.ts';
 import { removeSecrets, withoutSecrets } from '../secrets.ts';
-import { guardApprovalMode, type GuardedCluster, requireWorkflow } from './approval-guard.ts';
+import {
+  guardApprovalMode,
+  type GuardedCluster,
+  guardSignedApprovals,
+  requireWorkflow,
+} from './approval-guard.ts';
 import { intercept, requestedCluster } from './intercept.ts';
 import { guardPause } from './pause-guard.ts';
+import { guardRecheck } from './recheck-guard.ts';
 
 /** Interceptors for every queue. The first is outermost, so it also redacts errors thrown by the others. */
 export function commonGuards(): ActivityInterceptorsFactory[] {
   return [guardPayloads(), requireWorkflow()];
 }
 
-/** Interceptors for the queue of these clusters. */
-export function guards(clusters: readonly GuardedCluster[]): ActivityInterceptorsFactory[] {
+/** Interceptors for the queue of these clusters. `verifier` is required if any of them has signed approvals. */
+export function guards(
+  clusters: readonly GuardedCluster[],
+  verifier?: Verifier,
+): ActivityInterceptorsFactory[] {
   const names = clusters.map(({ name }) => name);
-  return [...commonGuards(), guardCluster(names), guardApprovalMode(clusters), guardPause()];
+  return [
+    ...commonGuards(),
+    guardCluster(names),
+    guardApprovalMode(clusters),
+    ...(verifier ? [guardSignedApprovals(verifier)] : []),
+    guardPause(),
+    guardRecheck(),
+  ];
 }
 
 /** Redacts secrets from every activity result and error before they reach Temporal. */

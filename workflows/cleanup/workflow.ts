@@ -1,3 +1,4 @@
+import { oneOf } from '../../domain/approvals/input-pattern.ts';
 import { type ActivityResult, runRefOf } from '../../domain/run/activities.ts';
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
@@ -21,6 +22,10 @@ export function Cleanup(input: RecoveryInput): Promise<RecoveryResult> {
 /** The steps in order. Each script gets the ID of the original run, to locate that run's backup. */
 export function cleanUp(plan: CleanupPlan): Procedure<CleanupStepId> {
   const { cluster, pins } = plan;
+  // The activity removes only the given run's pause, so it is called once per run.
+  const pauses = (pins.pauses ?? []).flatMap(({ runs, ...remediator }) =>
+    runs.map((runId) => ({ cluster, pins: { runId, remediators: [remediator] } })),
+  );
   return {
     // Once for each override. A value that another override or a person has set since then is left unchanged.
     lease: {
@@ -38,23 +43,16 @@ export function cleanUp(plan: CleanupPlan): Procedure<CleanupStepId> {
     },
 
     'resume-remediators': {
+      recheck: recheckSafeToResume,
       async run(step) {
-        await recheckSafeToResume(step);
         const results: ActivityResult[] = [];
-        // The activity removes only the given run's pause, so it is called once per run.
-        for (const { runs, ...remediator } of pins.pauses ?? [])
-          for (const runId of runs)
-            results.push(
-              await step.activities.resumeRemediators({
-                cluster,
-                pins: { runId, remediators: [remediator] },
-              }),
-            );
+        for (const pause of pauses) results.push(await step.activities.resumeRemediators(pause));
         return {
           changed: results.some(({ changed }) => changed),
           sentence: results.map(({ sentence }) => sentence).join('; '),
         };
       },
+      alsoChanges: { resumeRemediators: oneOf(pauses) },
     },
 
     bootstrap: {

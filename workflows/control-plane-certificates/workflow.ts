@@ -1,3 +1,4 @@
+import { someOf } from '../../domain/approvals/input-pattern.ts';
 import type { RenewalPlan } from '../../domain/runbooks/control-plane-certificates/parameters.ts';
 import { controlPlaneCertificates } from '../../domain/runbooks/control-plane-certificates/runbook.ts';
 import type { RenewalStepId } from '../../domain/runbooks/control-plane-certificates/steps.ts';
@@ -55,6 +56,9 @@ export function renewCertificates({ cluster, pins }: RenewalPlan): Procedure<Ren
           { ...approved, nodes: [...restarted], soakMs, timeoutMs },
           waitsUpTo(timeoutMs, 2),
         );
+      },
+      alsoChanges: {
+        proveCertificatesInUse: { ...approved, nodes: someOf(pins.masters.map(({ node }) => node)) },
       },
     },
   };

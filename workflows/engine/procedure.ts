@@ -1,12 +1,19 @@
 import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
 import type { Activities } from '../../activities/contract.ts';
+import type { Pattern } from '../../domain/approvals/input-pattern.ts';
 import type { ActivityResult, RollbackResult } from '../../domain/run/activities.ts';
+import type { Recheck } from '../../domain/run/recheck.ts';
 import type { Run } from './run.ts';
 
 /** How a workflow executes an approved plan. The text of each step is in `domain/`, under the same ID. */
 export type Procedure<StepId extends string = string> = Record<StepId, Action>;
 
 export interface Action {
+  /**
+   * Repeats the safety checks, and throws if they fail. The worker then starts the activities of `run` only while this
+   * check is fresh. If it is not, for example after a crash, the step starts again from here.
+   */
+  recheck?: (step: StepContext) => Promise<void>;
   run: (step: StepContext) => Promise<ActivityResult>;
   /** Runs after an abort if the step has started and the run is not past its point of no return. */
   rollback?: (step: StepContext) => Promise<RollbackResult>;
@@ -19,7 +26,25 @@ export interface Action {
    * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
    */
   retryFrom?: { from: readonly string[]; after?: readonly string[]; patch?: string };
+  /**
+   * With signed approvals, the worker makes only the changes of the plan's steps. It learns them by calling `run` and
+   * `rollback` up to their first activity (`worker/approvals/allowed-changes.ts`). List any other change here.
+   */
+  alsoChanges?: Changes | ((name: string) => Changes);
+  /** The changes that a watchdog, which this step starts, may make. */
+  watchdogChanges?: Changes;
 }
+
+/** The inputs with which mutating activities may be called. */
+export type Changes = {
+  [Name in keyof Activities]?: Activities[Name] extends (input: infer Input) => unknown
+    ? Pattern<Omit<Input, UnrestrictedField>>
+    : never;
+};
+
+/** These only number an attempt or limit a wait, so an approval does not cover them. */
+export const unrestrictedFields = ['attempt', 'soakMs', 'timeoutMs'] as const;
+type UnrestrictedField = (typeof unrestrictedFields)[number];
 
 /** What an action can use. The engine handles approvals, pauses, failures and resets. */
 export interface StepContext {
@@ -32,6 +57,8 @@ export interface StepContext {
   soakMs: number;
   /** An integer that differs for each attempt at a step, even after a reset. Activity retries keep the same value. */
   attempt: number;
+  /** The safety checks on which `activities` depend, if there are any. */
+  recheck: Recheck | undefined;
   /** The activities, with `stepRetryPolicy`: after ten attempts, the step blocks until a person decides. */
   activities: ActivityCalls;
   /** The same activities with `observeOptions`, for reads, which are retried until they time out. */
@@ -62,6 +89,8 @@ export interface StepOptions extends Pick<
 > {
   /** The activity's role within its step, shown in Temporal's timeline. */
   note?: string;
+  /** Replaces the step's own. */
+  recheck?: Recheck | undefined;
 }
 
 /** For a wait that has already lasted an hour. It then takes minutes instead of seconds to detect a killed worker. */

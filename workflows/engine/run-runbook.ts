@@ -75,7 +75,7 @@ async function recover(recovery: Recovery, run: Run): Promise<Ending> {
     showPlan(run, proposal);
     const early = endBeforeApproval(recovery.runbook, run, proposal);
     if (early) return early;
-    evaluation = await approveAndAct(recovery, run, proposal, openApprovalRequest(run, proposal, count));
+    evaluation = await approveAndAct(recovery, run, proposal, openApprovalRequest(run, proposal));
   }
   return unsettled(maxApprovalRequests);
 }

@@ -11,6 +11,7 @@ import type { Reading } from '../../domain/cluster/reading.ts';
 import { renderDetails } from '../../domain/pages/run-page.ts';
 import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy/policy.ts';
+import type { Recheck } from '../../domain/run/recheck.ts';
 import {
   isAbortable,
   nodeRunId,
@@ -37,6 +38,12 @@ export interface Run {
   stop?: Stop;
   /** Set when a step's final preflight check finds that the plan must no longer be executed. */
   withdrawn?: Withdrawal;
+  /** The recheck after the approval, until the first step has used it. */
+  approvalRecheck?: Recheck;
+  /** How often that recheck was outdated before the first step could start. */
+  delayedStarts?: number;
+  /** Why the worker did not accept the last approval. The next approval request shows it. */
+  approvalNotAccepted?: string;
   /** The user's decision on the blocked step. */
   resolution?: { action: ResolveAction; by: string; reason: string };
   /** Results of the latest successful verification. */
@@ -49,6 +56,8 @@ export interface Run {
   kept: Map<string, string>;
   /** The latest 200 accepted approval responses, including those for outdated plans. Used in the report. */
   votes: RecordedResponse[];
+  /** The number of approval requests so far. */
+  approvalRequests: number;
   verifications: Verifications;
   notifications: NotificationTracker;
   /** The run's `TerminationWatch` has been started. */
@@ -103,6 +112,7 @@ export function openRun(runbook: string, request: RecoveryRequest): Run {
     proofs: [],
     kept: new Map(),
     votes: [],
+    approvalRequests: 0,
     verifications: noVerifications(),
     notifications: { isAny: false, starting: 0 },
     seed: randomnessSeed(),

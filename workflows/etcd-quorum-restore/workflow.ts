@@ -1,9 +1,11 @@
 import { patched } from '@temporalio/workflow';
+import { oneOf, someOf } from '../../domain/approvals/input-pattern.ts';
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { describeLeftSnapshot } from '../../domain/run/choices/restore.ts';
 import {
   guardWorkflowId,
+  joining,
   joiningLater,
   type QuorumActivityInput,
   type QuorumPlan,
@@ -20,6 +22,7 @@ import { type Procedure, type StepContext, upTo, waitsUpTo } from '../engine/pro
 import { runRunbook } from '../engine/run-runbook.ts';
 import { type Ending, logEvent, type Run } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { revisionChanges } from '../steps/etcd-operator.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import { startDetached } from '../temporal/start-detached.ts';
@@ -85,7 +88,13 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
     },
 
     // Fences the unreachable masters when they return.
-    guard: { run: () => startOldMemberGuard(approved) },
+    guard: {
+      run: () => startOldMemberGuard(approved),
+      watchdogChanges: {
+        fenceOldMember: { ...approved, node: oneOf(joiningLater(pins)) },
+        admitNext: { ...approved, nodes: someOf([...joining(pins), ...joiningLater(pins)]) },
+      },
+    },
 
     restore: {
       run: async (step) => ({ ...(await startEtcd(step)), lost: [lossText(pins), ...lostChanges] }),
@@ -99,8 +108,14 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
     api: { run: (step) => step.activities.bringApiBack({ ...approved, timeoutMs: 10 * 60_000 }, upTo(13)) },
 
     // `join` is used on OpenShift, and `add-members` on kubeadm.
-    join: { run: (step) => joinThroughOperator(step, approved, joins) },
-    'add-members': { run: (step) => addMembersInTurn(step, approved) },
+    join: {
+      run: (step) => joinThroughOperator(step, approved, joins),
+      alsoChanges: revisionChanges(approved),
+    },
+    'add-members': {
+      run: (step) => addMembersInTurn(step, approved),
+      alsoChanges: { admitNext: { ...approved, nodes: someOf(joining(pins)) } },
+    },
 
     'verify-serving': {
       async run(step) {

@@ -15,7 +15,12 @@ import type { EtcdStepId } from '../../domain/runbooks/etcd-recovery/steps.ts';
 import { type Procedure, type StepContext, stepFailure, type StepOptions } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
-import { awaitGoal, ensureNewRevision, verifyQuorumGuardRestored } from '../steps/etcd-operator.ts';
+import {
+  awaitGoal,
+  ensureNewRevision,
+  revisionChanges,
+  verifyQuorumGuardRestored,
+} from '../steps/etcd-operator.ts';
 import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
 import { snapshotSteps } from '../steps/snapshot.ts';
 import { describeFailure } from '../temporal/failures.ts';
@@ -37,9 +42,6 @@ export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
 const moveData: StepOptions = { startToCloseTimeout: '7m' };
 /** Covers the change and confirming it with every survivor. */
 const changeMember: StepOptions = { startToCloseTimeout: '4m' };
-/** These two fail if no worker starts them within two minutes, because the preceding recheck would then be too old. */
-const moveDataNow: StepOptions = { ...moveData, scheduleToCloseTimeout: '9m' };
-const changeMemberNow: StepOptions = { ...changeMember, scheduleToCloseTimeout: '6m' };
 /** Covers the transfer of a large database. */
 const joinMember: StepOptions = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '30m' };
 
@@ -56,7 +58,9 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
   const { abortMeans } = recoveryOn(pins);
   const approved = { cluster, pins };
   const change = { cluster, target, pins, memory };
-  const recheck = (step: StepContext, touches: Touches) =>
+  const toNewAddress = { ...approved, to: [pins.target.newPeerUrl ?? ''] };
+  const toOldAddress = { ...approved, to: pins.target.member?.peerUrls ?? [] };
+  const recheckBefore = (touches: Touches) => (step: StepContext) =>
     recheckPreconditions(step, { plan, memory, touches });
 
   return {
@@ -64,11 +68,11 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
     'pause-remediators': pauseRemediators(plan),
 
     quarantine: {
+      recheck: recheckBefore('data'),
       async run(step) {
-        await recheck(step, 'data');
         // Recorded first, because an activity that fails partway also leaves the directory.
         step.keep('quarantine', quarantineNote(pins));
-        const { changed, sentence, directory } = await step.activities.quarantineEtcd(approved, moveDataNow);
+        const { changed, sentence, directory } = await step.activities.quarantineEtcd(approved, moveData);
         step.keep('quarantine', quarantineNote(pins, directory));
         return { changed, sentence };
       },
@@ -90,13 +94,9 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
     'renew-certificates': { run: (step) => step.activities.renewCertificates(approved) },
 
     'remove-member': {
-      async run(step) {
-        await recheck(step, 'member');
-        return await step.pastPointOfNoReturn(
-          () => step.activities.removeMember(approved, changeMemberNow),
-          abortMeans,
-        );
-      },
+      recheck: recheckBefore('member'),
+      run: (step) =>
+        step.pastPointOfNoReturn(() => step.activities.removeMember(approved, changeMember), abortMeans),
     },
 
     // On kubeadm. On OpenShift, the operator adds the member.
@@ -107,27 +107,23 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
 
     // Instead of a removal, if only the member's address has changed.
     'update-member': {
-      async run(step) {
-        await recheck(step, 'member');
-        const to = [pins.target.newPeerUrl ?? ''];
-        return await step.activities.updateMember({ ...approved, to }, changeMemberNow);
-      },
+      recheck: recheckBefore('member'),
+      run: (step) => step.activities.updateMember(toNewAddress, changeMember),
       async rollback(step) {
         const state = await readMemberState(step, memory, target);
         if (state === 'healthy') return newAddressStays(target);
         if (state !== 'bad') throw stepFailure(peerUrlNotRestored(target, state));
-        const to = pins.target.member?.peerUrls ?? [];
-        return await step.activities.updateMember({ ...approved, to }, changeMember);
+        return await step.activities.updateMember(toOldAddress, changeMember);
       },
+      alsoChanges: { updateMember: toOldAddress },
     },
 
     // Disables the operator's quorum guard until it has created a revision.
     'override-lease': {
-      async run(step) {
-        // In the other cases, a removal or an address change has just run the recheck.
-        if (pins.strategy === 'rewrite' || !pins.target.member) await recheck(step, 'member');
-        return await ensureNewRevision(step, change);
-      },
+      // In the other cases, a removal or an address change has just run the recheck.
+      ...((pins.strategy === 'rewrite' || !pins.target.member) && { recheck: recheckBefore('member') }),
+      run: (step) => ensureNewRevision(step, change),
+      alsoChanges: revisionChanges(approved),
       rollback: verifyQuorumGuardRestored,
       alwaysRollBack: true,
     },

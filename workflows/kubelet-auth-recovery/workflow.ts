@@ -1,3 +1,4 @@
+import { anyValue } from '../../domain/approvals/input-pattern.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
 import { runRefOf } from '../../domain/run/activities.ts';
 import type { KubeletStepId } from '../../domain/runbooks/kubelet-auth-recovery/plan/input.ts';
@@ -11,12 +12,12 @@ import {
   strategyOf,
 } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
-import type { Procedure, StepContext, StepOptions } from '../engine/procedure.ts';
+import type { Action, Procedure, StepContext, StepOptions } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
-import { describeFailure } from '../temporal/failures.ts';
 import { recheckOtherMasters, startFollowUp, verifyKubelet, verifyOperators } from './checks.ts';
+import { restartOnce } from './restart.ts';
 
 /** Repairs a master's kubelet that cannot authenticate. */
 export function KubeletAuthRecovery(input: RecoveryInput): Promise<RecoveryResult> {
@@ -48,26 +49,26 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
 
   /** The key that was generated on the node, and its CSR. */
   const ownRequest = { ...onNode, csr: pins.csr, publicKeySha256: '', uid: '' };
-  /** Numbers the restarts, so that each happens only once even if its activity is retried. */
-  let restarts = 0;
-  /** The UIDs of the CSRs that existed before the running kubelet started. None of them is approved. */
-  let earlierCsrs: string[] = [];
+  /** The activities compare the key and the CSR with the key on the node. */
+  const anyOwnRequest = { ...ownRequest, publicKeySha256: anyValue, uid: anyValue };
+  const restart = restartOnce(plan);
   /** When the kubelet first started with its new credential. Older evidence does not verify the recovery. */
   let since: string | undefined;
 
   /** Several steps share this rollback. The first call that finds this run's credential restores the previous one. */
   const restoreBackup = (step: StepContext) => step.activities.restoreKubeletBackup(onNode);
 
-  const grantAdmin = async (step: StepContext, place: 'bootstrap' | 'kubeconfig') => {
-    await recheckOtherMasters(step, plan, 'grant-admin');
-    const admin = requiredParameter(pins.admin);
-    return await step.activities.lendAdmin({
-      ...onNode,
-      admin,
-      place,
-      expectedBootstrapSha256: pins.bootstrapSha256,
-    });
-  };
+  const grantAdmin = (place: 'bootstrap' | 'kubeconfig'): Action => ({
+    recheck: (step) => recheckOtherMasters(step, plan, 'grant-admin'),
+    run: (step) =>
+      step.activities.lendAdmin({
+        ...onNode,
+        admin: requiredParameter(pins.admin),
+        place,
+        expectedBootstrapSha256: pins.bootstrapSha256,
+      }),
+    rollback: restoreBackup,
+  });
 
   return {
     backup: {
@@ -84,8 +85,8 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
 
     // Strategy: sign with the local CA. The kubelet starts by itself once it has a certificate, so this counts as a restart.
     'sign-certificate': {
+      recheck: (step) => step.recheckAfterPause(() => recheckOtherMasters(step, plan, 'restart')),
       async run(step) {
-        await step.recheckAfterPause(() => recheckOtherMasters(step, plan, 'restart'));
         const { issuedAt, ...result } = await step.pastPointOfNoReturn(() =>
           step.activities.signKubeletCertificate({ ...onNode, ...requiredParameter(pins.signing) }),
         );
@@ -117,19 +118,22 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         ownRequest.uid = result.uid;
         return result;
       },
+      alsoChanges: { fileKubeletRequest: anyOwnRequest },
     },
     'approve-request': {
       run: (step) => step.activities.approveOwnRequest(ownRequest, fewerRetries),
+      alsoChanges: { approveOwnRequest: anyOwnRequest },
       retryFrom: resubmitCsr,
     },
     'install-certificate': {
       run: (step) => step.activities.installKubeletCertificate(ownRequest),
+      alsoChanges: { installKubeletCertificate: anyOwnRequest },
       retryFrom: resubmitCsr,
     },
 
     // The two break-glass strategies.
-    'admin-bootstrap': { run: (step) => grantAdmin(step, 'bootstrap'), rollback: restoreBackup },
-    'admin-kubeconfig': { run: (step) => grantAdmin(step, 'kubeconfig'), rollback: restoreBackup },
+    'admin-bootstrap': grantAdmin('bootstrap'),
+    'admin-kubeconfig': grantAdmin('kubeconfig'),
 
     // From here on, the strategies share their steps.
     'withdraw-admin': {
@@ -142,28 +146,15 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
     // A retry restarts the kubelet again, even if the last restart may have happened. The kubelet exits every five minutes
     // and submits a new CSR each time, so a CSR that was created while the step was blocked is from a dead process.
     restart: {
-      async run(step) {
-        const { uids } = await step.recheckAfterPause(async () => {
+      recheck: (step) =>
+        step.recheckAfterPause(async () => {
           await recheckOtherMasters(step, plan, 'restart');
-          return await step.activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
-        });
-        const attempt = restarts + 1;
-        try {
-          const result = await step.pastPointOfNoReturn(() => {
-            earlierCsrs = uids;
-            restarts = attempt;
-            return step.activities.restartKubelet({
-              ...onNode,
-              ...ifDefined({ unusable: pins.unusable, means }),
-              attempt,
-            });
-          });
-          since ??= result.startedAt;
-          return result;
-        } catch (error) {
-          if (describeFailure(error).notStarted) restarts = attempt - 1;
-          throw error;
-        }
+          await restart.recordCsrs(step);
+        }),
+      async run(step) {
+        const result = await restart.run(step);
+        since ??= result.startedAt;
+        return result;
       },
       retryFrom: { from: credentialSteps },
     },
@@ -174,14 +165,15 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         if (strategy === 'approvePendingCsr') {
           const options = { ...fewerRetries, note: "find the running kubelet's CSR" };
           const pending = await step.activities.noteWaitingRequest({ cluster, node, csr: pins.csr }, options);
-          earlierCsrs = pending.before;
+          restart.earlierCsrs = pending.before;
           since ??= pending.startedAt;
         }
         return await step.activities.approveKubeletCsr(
-          { cluster, node, ...pins.csr, before: earlierCsrs },
+          { cluster, node, ...pins.csr, before: restart.earlierCsrs },
           fewerRetries,
         );
       },
+      alsoChanges: { approveKubeletCsr: { cluster, node, ...pins.csr, before: anyValue } },
       retryFrom: { from: credentialSteps, after: ['TwoMatchingCsrs', 'CsrDenied', 'CsrNotYetThere'] },
     },
 
@@ -197,6 +189,7 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         await step.activities.concludeRun({ ...onNode, how: 'left owing' }, recordResult);
         return result;
       },
+      alsoChanges: { concludeRun: { ...onNode, how: 'left owing' } },
     },
 
     // Installs a long-lived bootstrap kubeconfig, so that the kubelet can recover by itself next time.
@@ -210,6 +203,7 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         await step.activities.concludeRun({ ...onNode, how: 'healed' }, recordResult);
         return result;
       },
+      alsoChanges: { concludeRun: { ...onNode, how: 'healed' } },
     },
 
     'follow-up': { run: (step) => startFollowUp(step, plan) },

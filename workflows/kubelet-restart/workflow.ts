@@ -1,3 +1,4 @@
+import { anyValue } from '../../domain/approvals/input-pattern.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
 import { runRefOf } from '../../domain/run/activities.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
@@ -49,6 +50,8 @@ export function restartKubelet(
     hang: lastHang(),
   });
 
+  /** The node compares `hang` with its own processes. */
+  const anyRestart = { ...onNode, failedMasters, cannotReport, hang: anyValue };
   return {
     'keep-traces': {
       run: (step) => step.activities.keepKubeletTraces(onNode),
@@ -56,9 +59,15 @@ export function restartKubelet(
       rollback: (step) => step.activities.concludeRun({ ...onNode, how: 'put back' }),
     },
 
-    'restart-runtime': { run: (step) => step.activities.restartRuntime(restartInput(step), restartService) },
+    'restart-runtime': {
+      run: (step) => step.activities.restartRuntime(restartInput(step), restartService),
+      alsoChanges: { restartRuntime: anyRestart },
+    },
 
-    restart: { run: (step) => step.activities.restartStalledKubelet(restartInput(step), restartService) },
+    restart: {
+      run: (step) => step.activities.restartStalledKubelet(restartInput(step), restartService),
+      alsoChanges: { restartStalledKubelet: anyRestart },
+    },
 
     verify: {
       run({ activities, soakMs }) {

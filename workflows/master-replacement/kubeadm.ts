@@ -3,13 +3,14 @@ import { abortMeans, type JoinStepId } from '../../domain/runbooks/master-replac
 import {
   isGuarded,
   type JoinParameters,
+  replacedMasterGuardId,
   type ReplacementPlan,
 } from '../../domain/runbooks/master-replacement/parameters.ts';
 import { type Procedure, type StepOptions, upTo, waitsUpTo } from '../engine/procedure.ts';
 import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
 import { snapshotSteps } from '../steps/snapshot.ts';
 import { startDetached } from '../temporal/start-detached.ts';
-import { promptly, recheck } from './observe.ts';
+import { changeMember, recheck } from './observe.ts';
 
 /** After a worker crash, kubeadm may still be running on the node. Each attempt waits for it, so many are allowed. */
 const kubeadmJoin: StepOptions = { ...upTo(20), retry: { maximumInterval: '5s', maximumAttempts: 40 } };
@@ -24,15 +25,16 @@ export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Pr
     'pause-remediators': pauseRemediators(plan),
 
     'remove-master': {
+      recheck: ({ run }) => recheck(run, plan),
       async run(step) {
-        await recheck(step.run, plan);
         const result = await step.pastPointOfNoReturn(
-          () => step.activities.removeMaster(approved, promptly),
+          () => step.activities.removeMaster(approved, changeMember),
           abortMeans,
         );
         if (isGuarded(pins)) await startGuard(plan);
         return result;
       },
+      watchdogChanges: isGuarded(pins) ? { fenceOldMachine: approved } : {},
     },
 
     'record-master': {
@@ -67,7 +69,7 @@ export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Pr
 }
 
 async function startGuard({ cluster, target, pins }: ReplacementPlan): Promise<void> {
-  await startDetached('ReplacedMasterGuard', `replaced/${cluster}/${pins.runId}`, { cluster, pins }, [
+  await startDetached('ReplacedMasterGuard', replacedMasterGuardId(cluster, pins.runId), { cluster, pins }, [
     `Fence the old machine of ${target} if it returns`,
     `Watches ${pins.old.entry.address}. Terminate this workflow once that machine is erased.`,
   ]);

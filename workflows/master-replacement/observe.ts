@@ -56,8 +56,5 @@ export function recheck(run: Run, plan: ReplacementPlan): Promise<void> {
   });
 }
 
-/**
- * Options for the change that follows a recheck. The activity fails if no worker starts it within two minutes, so that
- * a retry repeats the recheck first.
- */
-export const promptly: StepOptions = { startToCloseTimeout: '4m', scheduleToCloseTimeout: '6m' };
+/** Covers the removal and confirming it with every survivor. */
+export const changeMember: StepOptions = { startToCloseTimeout: '4m' };

@@ -1,4 +1,6 @@
 import { ActivityFailure } from '@temporalio/common';
+import { anyValue } from '../../domain/approvals/input-pattern.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { verifiedResult } from '../../domain/run/activities.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { NamedNode } from '../../domain/runbooks/master-replacement/openshift/observation.ts';
@@ -20,10 +22,10 @@ import {
   upTo,
   waitsUpTo,
 } from '../engine/procedure.ts';
-import { ensureNewRevision, verifyQuorumGuardRestored } from '../steps/etcd-operator.ts';
+import { ensureNewRevision, revisionChanges, verifyQuorumGuardRestored } from '../steps/etcd-operator.ts';
 import { pauseRemediators, resumeRemediators } from '../steps/remediators.ts';
 import { snapshotSteps } from '../steps/snapshot.ts';
-import { promptly, recheck } from './observe.ts';
+import { changeMember, recheck } from './observe.ts';
 
 /** As in EtcdRecovery: one rollout before the promotion, and two after it. */
 const settleMs = 60 * 60_000;
@@ -41,19 +43,17 @@ export function awaitNewMachine(
   let node!: NamedNode;
   /** The name under which the inventory lists this master. */
   let recordedName = pins.target.node;
+  const isNewName = (name: unknown) =>
+    typeof name === 'string' && !pins.survivors.some((one) => one.node === name);
 
   return {
     ...snapshotSteps(plan),
     'pause-remediators': pauseRemediators(plan),
 
     'remove-dead-member': {
-      async run(step) {
-        await recheck(step.run, plan);
-        return await step.pastPointOfNoReturn(
-          () => step.activities.removeMember(approved, promptly),
-          abortMeans,
-        );
-      },
+      recheck: ({ run }) => recheck(run, plan),
+      run: (step) =>
+        step.pastPointOfNoReturn(() => step.activities.removeMember(approved, changeMember), abortMeans),
     },
 
     'await-deletion': {
@@ -84,6 +84,13 @@ export function awaitNewMachine(
         step.keep('inventory', unsaved);
         return result;
       },
+      // The activity checks the name and the address against the cluster's Nodes.
+      alsoChanges: {
+        recordMaster: {
+          cluster,
+          pins: { ...pins, target: { node: isNewName }, machine: { name: isNewName, entry: anyValue } },
+        },
+      },
     },
 
     'unblock-operator': {
@@ -95,6 +102,10 @@ export function awaitNewMachine(
         if (!needsRevision) return result;
         const goal = { ...goalOf({ ...approved, node }), runId: pins.runId, cause: 'not-rejoined' as const };
         return await ensureNewRevision(step, { cluster, target: node.name, pins: goal, memory: {} });
+      },
+      alsoChanges: {
+        prepareNewMember: { ...approved, node: (value) => isNewName(fieldsOf(value)?.['name']) },
+        ...revisionChanges(approved),
       },
       rollback: verifyQuorumGuardRestored,
       alwaysRollBack: true,

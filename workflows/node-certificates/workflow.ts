@@ -1,3 +1,4 @@
+import { someOf } from '../../domain/approvals/input-pattern.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import { isWaiting } from '../../domain/runbooks/node-certificates/observation.ts';
 import type { NodeCertificatePlan } from '../../domain/runbooks/node-certificates/parameters.ts';
@@ -52,18 +53,22 @@ export function approveCsrs(plan: NodeCertificatePlan): Procedure<CertificateSte
   const {
     cluster,
     target,
-    pins: { masters, workers },
+    pins: { masters, workers, runId, scripts },
   } = plan;
   const progress: Progress = { attempt: 0, approved: new Set(), unrecovered: new Map() };
 
   return {
     masters: {
       run: (step) => approveInBatches(step, plan, progress, { nodes: masters, size: 1, atOnce: 1 }),
+      alsoChanges: { approveNodes: { cluster, runId, scripts, nodes: someOf(masters), atOnce: 1 } },
     },
 
     workers: {
       run: (step) =>
         approveInBatches(step, plan, progress, { nodes: workers, size: 50, atOnce: workerConcurrency }),
+      alsoChanges: {
+        approveNodes: { cluster, runId, scripts, nodes: someOf(workers), atOnce: workerConcurrency },
+      },
     },
 
     verify: {

@@ -1,7 +1,8 @@
+import { oneOf } from '../../domain/approvals/input-pattern.ts';
 import type { ScriptedPlan } from '../../domain/run/scripted/definition.ts';
 import { refuseFailedRepair } from '../../domain/run/scripted/outage.ts';
 import { requireApproval, withdrawPlan } from '../engine/execute/point-of-no-return.ts';
-import { type Action, type StepContext, upTo } from '../engine/procedure.ts';
+import { type Action, type Changes, type StepContext, upTo } from '../engine/procedure.ts';
 import { describeFailure } from '../temporal/failures.ts';
 
 /** What differs between a runbook that must keep a healthy control plane up and one that repairs an outage. */
@@ -13,9 +14,12 @@ export interface ScriptRunner {
   /** `started` lists the actions whose script may have started, in order. */
   rollbackOf: (started: readonly string[]) => Pick<Action, 'rollback' | 'rollbackApplies' | 'alwaysRollBack'>;
   verify: Action['run'];
+  /** An action's script and its rollback. */
+  changesOf: (name: string) => Changes;
 }
 
 type Mode = 'run' | 'rollback';
+const eitherMode = oneOf(['run', 'rollback']);
 
 /** The outage may last until the next master is repaired, so only the last verification gets the full soak time. */
 const shortSoakMs = 5000;
@@ -28,7 +32,7 @@ function minutesFor(ms: number): number {
 /** For custom runbooks: a master is changed only while the others are healthy. */
 export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRunner {
   const { runId, scripts, version, masters, actions } = pins;
-  const inputOf = ({ name }: StepContext) => ({
+  const inputOf = ({ name }: Pick<StepContext, 'name'>) => ({
     cluster,
     runbook,
     runId,
@@ -63,6 +67,7 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
       requireApproval(step.run);
     },
     run: (step) => runScript(step, 'run'),
+    changesOf: (name) => ({ runStepScript: { ...inputOf({ name }), mode: eitherMode } }),
     abortMeans: 'only the steps since the last irreversible one are rolled back',
     rollbackOf: (started) => ({
       async rollback(step) {
@@ -99,14 +104,21 @@ export function duringOutage({ cluster, runbook, steps, pins }: ScriptedPlan): S
   /** The masters whose last verification has passed. A rollback would bring their outage back. */
   const repaired = new Set<string>();
 
+  const inputOf = (name: string) => ({
+    cluster,
+    node: actions[name]!.node,
+    runId,
+    scripts,
+    action: actions[name]!,
+  });
   const runScript = ({ name, activities }: StepContext, mode: Mode) => {
-    const action = actions[name]!;
-    const input = { cluster, node: action.node, runId, scripts, action, mode };
-    return activities.runRepairScript(input, upTo(minutesFor(action.timeoutSeconds * 1000)));
+    const input = { ...inputOf(name), mode };
+    return activities.runRepairScript(input, upTo(minutesFor(input.action.timeoutSeconds * 1000)));
   };
 
   return {
     run: (step) => runScript(step, 'run'),
+    changesOf: (name) => ({ runRepairScript: { ...inputOf(name), mode: eitherMode } }),
     rollbackOf: () => ({
       async rollback(step) {
         const { node } = actions[step.name]!;

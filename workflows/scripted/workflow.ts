@@ -5,6 +5,7 @@ import { scriptedRunbook, type ScriptedRunbook } from '../../domain/run/scripted
 import { addressChange } from '../../domain/runbooks/address-change/runbook.ts';
 import { configurationRepair } from '../../domain/runbooks/configuration-repair/runbook.ts';
 import { configurationRollback } from '../../domain/runbooks/configuration-rollback/runbook.ts';
+import { runbookNamed } from '../../domain/runbooks/index.ts';
 import { observeMasters } from '../engine/observe/observe-masters.ts';
 import type { Procedure } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
@@ -16,7 +17,7 @@ import {
 } from '../messages.ts';
 import { clusterActivities } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
-import { duringOutage, type ScriptRunner, whileHealthy } from './script-runners.ts';
+import { duringOutage, whileHealthy } from './script-runners.ts';
 
 export function ConfigurationRepair(input: RecoveryInput): Promise<RecoveryResult> {
   return runScripted(configurationRepair, input);
@@ -49,13 +50,16 @@ function runScripted(runbook: ScriptedRunbook, input: RecoveryInput): Promise<Re
   return runRunbook(input, {
     runbook,
     observe: observeMasters(runbook),
-    procedure: (plan) =>
-      runActions(plan, runbook.definition?.repairsOutage ? duringOutage(plan) : whileHealthy(plan)),
+    procedure: runActions,
   });
 }
 
 /** The two kinds of step, which the plan repeats for each master. */
-function runActions({ pins: { actions } }: ScriptedPlan, scripts: ScriptRunner): Procedure<'run' | 'verify'> {
+export function runActions(plan: ScriptedPlan): Procedure<'run' | 'verify'> {
+  const { actions } = plan.pins;
+  const scripts = runbookNamed(plan.runbook)?.definition?.repairsOutage
+    ? duringOutage(plan)
+    : whileHealthy(plan);
   /** The actions whose script may have started, in order. */
   const started: string[] = [];
   return {
@@ -75,6 +79,7 @@ function runActions({ pins: { actions } }: ScriptedPlan, scripts: ScriptRunner):
         }
       },
       ...scripts.rollbackOf(started),
+      alsoChanges: scripts.changesOf,
     },
     verify: { run: scripts.verify },
   };

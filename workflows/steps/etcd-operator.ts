@@ -1,11 +1,13 @@
 import { condition } from '@temporalio/workflow';
 import type { AwaitEtcdInput } from '../../activities/cluster/etcd/observe/await-etcd.ts';
 import type { QuorumGuardStatus } from '../../activities/etcd-recovery/redeploy.ts';
+import { anyValue } from '../../domain/approvals/input-pattern.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { FaultKind } from '../../domain/cluster/etcd/assessment/fault.ts';
 import type { ActivityResult, RollbackResult } from '../../domain/run/activities.ts';
 import type { GoalParameters } from '../../domain/run/etcd/parameters.ts';
 import { abortable, postpone } from '../engine/execute/point-of-no-return.ts';
-import { type StepContext, stepFailure, waitsUpTo } from '../engine/procedure.ts';
+import { type Changes, type StepContext, stepFailure, waitsUpTo } from '../engine/procedure.ts';
 import { isAborted } from '../engine/run.ts';
 import { labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
@@ -56,12 +58,25 @@ export async function ensureNewRevision(step: StepContext, change: MemberChange)
   step.log(
     `The operator’s quorum guard is active, so it is disabled for one revision: ${quorumGuard.because}`,
   );
-  const overridden = await withOverride(step.run, { target: 'etcd-unsafe-override', holdMs }, () =>
-    requestRevision(step, change, after),
-  );
+  const terms = { target: 'etcd-unsafe-override', holdMs, recheck: step.recheck } as const;
+  const overridden = await withOverride(step.run, terms, () => requestRevision(step, change, after));
   if (!overridden.done) throw postpone(`stopped while waiting for the revision for ${change.target}`);
   const sentence = `A revision newer than ${after} was created while the quorum guard was disabled. ${overridden.end.sentence}.`;
   return { changed: true, sentence };
+}
+
+/** The changes that force a revision. Of its `pins`, `forceRedeployment` uses only the run's ID. */
+export function revisionChanges({ cluster, pins }: { cluster: string; pins: { runId: string } }): Changes {
+  const lease = {
+    target: 'etcd-unsafe-override',
+    id: anyValue,
+    owner: anyValue,
+    deadline: anyValue,
+  } as const;
+  return {
+    setLease: { cluster, lease },
+    forceRedeployment: { cluster, pins: (value) => fieldsOf(value)?.['runId'] === pins.runId },
+  };
 }
 
 /** The watchdog reverts the override. This only verifies that, so that the report is accurate. */
@@ -153,7 +168,9 @@ async function requestRevision(
  */
 async function forceRedeployment(step: StepContext, { cluster, pins }: MemberChange): Promise<void> {
   try {
-    await step.activities.forceRedeployment({ cluster, pins }, { note: 'request a new revision' });
+    // This may follow a wait. The operator's quorum guard, or the recheck for its override, decides whether it is safe.
+    const options = { note: 'request a new revision', recheck: undefined };
+    await step.activities.forceRedeployment({ cluster, pins }, options);
   } catch (error) {
     const { type, message, notStarted } = describeFailure(error);
     throw notStarted ? stepFailure(message, type) : error;

@@ -18,6 +18,7 @@ import {
   watchdogId,
 } from '../../domain/overrides/override.ts';
 import type { OverrideEnd } from '../../domain/overrides/state.ts';
+import { type Recheck, withRecheck } from '../../domain/run/recheck.ts';
 import { isAborted, type Run } from '../engine/run.ts';
 import { releasedSignal } from '../messages.ts';
 import { labelled } from '../temporal/activities.ts';
@@ -35,6 +36,8 @@ export interface OverrideOptions {
   waitMs?: number;
   /** See `lookAgainMs` in the watchdog's input. */
   lookAgainMs?: number;
+  /** The override is set only while this check is fresh. */
+  recheck?: Recheck | undefined;
 }
 
 export interface OverrideResult<T> {
@@ -57,7 +60,7 @@ export async function withOverride<T>(
 ): Promise<OverrideResult<T>> {
   const { cluster } = run.request;
   const { watchdog, lease } = await openWatchdog(run, terms);
-  const worked = await attempt(run, lease, work);
+  const worked = await attempt(run, { lease, recheck: terms.recheck }, work);
   const end = await CancellationScope.nonCancellable(() => revertOverride(watchdog, cluster, lease));
   if ('failed' in worked) throw worked.failed;
   if (end.keyRemains) throw overrideFailure('LeaseForeign', `${end.sentence}: ${end.evidence.join('; ')}`);
@@ -101,7 +104,7 @@ async function openWatchdog(
 /** An abort cancels the work without waiting for it; a later observation shows how far it got. */
 async function attempt<T>(
   run: Pick<Run, 'request' | 'stop'>,
-  override: Override,
+  { lease: override, recheck }: { lease: Override; recheck: Recheck | undefined },
   work: () => Promise<T>,
 ): Promise<{ done?: { value: T } } | { failed: unknown }> {
   const { cluster } = run.request;
@@ -109,7 +112,7 @@ async function attempt<T>(
   const working = startInBackground(async () => {
     const label = labelled(`Set ${key} until ${override.deadline} at the latest`);
     await overrideActivities(cluster).brief.setLease.executeWithOptions(label, [
-      { cluster, lease: override },
+      withRecheck({ cluster, lease: override }, recheck),
     ]);
     return await work();
   });

@@ -1,3 +1,4 @@
+import { anyValue } from '../../domain/approvals/input-pattern.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import type { MemberParameters, SnapshotTaken } from '../../domain/run/etcd/parameters.ts';
 import type { Plan } from '../../domain/run/plan.ts';
@@ -61,6 +62,8 @@ export function snapshotSteps({
         step.keep('copy', copyNote(pins, path));
         return { changed, sentence };
       },
+      // The node sends only this run's snapshot, and only if it has the given hash.
+      alsoChanges: { copySnapshot: { cluster, pins, snapshot: anyValue } },
       // If the snapshot is missing or has changed, a new one is needed.
       retryFrom: { from: ['snapshot'], after: ['PreconditionFailed'] },
     },

@@ -1,4 +1,5 @@
 import { ApplicationFailure, TemporalFailure, TimeoutFailure } from '@temporalio/common';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 
 /** An activity failure: the contract's error type and its message. */
 export interface Failure {
@@ -6,6 +7,8 @@ export interface Failure {
   message: string;
   /** No attempt of the activity got as far as making a change. */
   notStarted?: true;
+  /** The activity was not retried, because the step must first repeat its safety checks. */
+  needsRecheck?: true;
 }
 
 /**
@@ -24,7 +27,10 @@ export function describeFailure(error: unknown): Failure {
   }
   if (own) {
     const failure: Failure = { type: own.type ?? 'Error', message: shortened(own.message) };
-    return isNotStarted(own) ? { ...failure, notStarted: true } : failure;
+    const flags = fieldsOf(own.details?.[0]) ?? {};
+    if (flags['unbegun'] === true) failure.notStarted = true;
+    if (flags['needsRecheck'] === true) failure.needsRecheck = true;
+    return failure;
   }
   if (timeout) {
     return {
@@ -39,12 +45,6 @@ export function describeFailure(error: unknown): Failure {
 /** Fails a workflow that was started with invalid input. */
 export function badRequest(message: string): ApplicationFailure {
   return ApplicationFailure.nonRetryable(message, 'BadRequest');
-}
-
-/** Set by the worker while recoveries are paused, and by a run that postpones a step. */
-function isNotStarted({ details }: ApplicationFailure): boolean {
-  const [detail] = details ?? [];
-  return typeof detail === 'object' && detail !== null && 'unbegun' in detail && detail.unbegun === true;
 }
 
 function shortened(message: string): string {

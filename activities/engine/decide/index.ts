@@ -23,7 +23,7 @@ import {
   type StrategyCode,
   strategyOf,
 } from '../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
-import { digestOf } from './digest.ts';
+import { digestOf } from '../../../lib/digest.ts';
 
 interface RestartCheck {
   observation: Observation;

@@ -3,7 +3,7 @@ import type { WorkflowClient, WorkflowExecutionInfo } from '@temporalio/client';
 import type { CheckedFindings } from '../../../domain/diagnosis/since.ts';
 import { asProposal, type ClosedRecovery } from '../../../domain/run/policy/damping.ts';
 import type { Outcome, RunState } from '../../../domain/run/run.ts';
-import { digestOf } from '../decide/digest.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 export interface RecoveryHistory {

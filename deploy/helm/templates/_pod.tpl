@@ -65,7 +65,12 @@ resources:
 {{- $own := get $values (last .) }}
 {{- $port := eq (last .) "worker" | ternary "port: metrics" "port: https, scheme: HTTPS" }}
 {{- include "cpr.container" . }}
-{{- with concat (include "cpr.temporalEnv" $values.temporal | fromYamlArray) ($own.env | default list) }}
+{{- $env := concat (include "cpr.temporalEnv" $values.temporal | fromYamlArray) ($own.env | default list) }}
+{{- /* The worker's record of approvals must outlive the pod. */}}
+{{- if and (eq (last .) "worker") (not (contains `"name":"XDG_STATE_HOME"` (toJson $env))) }}
+{{- $env = append $env (dict "name" "XDG_STATE_HOME" "value" "/var/lib/cpr/.state") }}
+{{- end }}
+{{- with $env }}
 env:
   {{- toYaml . | nindent 2 }}
 {{- end }}

@@ -38,3 +38,7 @@ export function isGuarded({
 }: Pick<JoinParameters, 'old' | 'machine' | 'isRescue'>): boolean {
   return !isRescue && old.entry.address !== machine.entry.address;
 }
+
+export function replacedMasterGuardId(cluster: string, runId: string): string {
+  return `replaced/${cluster}/${runId}`;
+}

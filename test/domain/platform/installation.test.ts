@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { known, type Reading, unknown } from '../../../domain/cluster/reading.ts';
 import type { Detection } from '../../../domain/platform/detect.ts';
 import {
@@ -13,6 +12,7 @@ import { checkOtherMasters } from '../../../domain/run/preflight/masters.ts';
 import { propose, type Verdict } from '../../../domain/run/verdict.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import { planFor } from '../../support/kubelet/strategies.ts';
 import { healthyObservation, incidentOn } from '../../support/observations.ts';

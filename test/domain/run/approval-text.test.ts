@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { healthyObservation } from '../../../activities/simulator/observations/control-plane.ts';
 import { planNotes, renderPlan } from '../../../domain/pages/plan-text.ts';
 import { summaryOf } from '../../../domain/pages/summaries.ts';
@@ -9,6 +8,7 @@ import { decideRunbook } from '../../../domain/run/decide.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { decisionOn } from '../../support/decisions.ts';
 
 const params = { runId: 'r1', scripts: { 'restore-etcd.sh': 'abc'.padEnd(64, '0') } };

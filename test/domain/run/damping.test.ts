@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import {
   asProposal,
   type ClosedRecovery,
   dampingReason,
   dampingReasonBeforePlan,
 } from '../../../domain/run/policy/damping.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { decide } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
 

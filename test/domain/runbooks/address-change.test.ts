@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { moveMaster } from '../../../activities/address-change/simulated.ts';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { activitiesOn } from '../../../activities/simulator/activities.ts';
 import { addressChangesOf } from '../../../domain/cluster/host/address-change.ts';
@@ -11,6 +10,7 @@ import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { addressChange } from '../../../domain/runbooks/address-change/runbook.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import { hostOf } from '../../support/hosts.ts';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { checkRepair } from '../../../activities/scripted/repair-activities.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { healthyMembers } from '../../../activities/simulator/observations/etcd.ts';
@@ -13,6 +12,7 @@ import type { ScriptedRunbook } from '../../../domain/run/scripted/runbook.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { configurationRepair as repair } from '../../../domain/runbooks/configuration-repair/runbook.ts';
 import { configurationRollback as rollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
 import { unreachableBySsh } from '../../support/observations.ts';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { replacementObservationOf } from '../../../activities/master-replacement/simulated.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { reinstallMaster } from '../../../activities/simulator/blank-master.ts';
@@ -15,6 +14,7 @@ import type {
   ReplacementObservation,
 } from '../../../domain/runbooks/master-replacement/observation.ts';
 import { masterReplacement } from '../../../domain/runbooks/master-replacement/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 
 type Change = (seen: ReplacementObservation) => unknown;

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { pinStepScripts } from '../../../domain/run/step.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
 

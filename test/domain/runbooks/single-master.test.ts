@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { summaryOf } from '../../../domain/pages/summaries.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
 import { achievedBy } from '../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';
 import { kubeletAuthRecovery } from '../../../domain/runbooks/kubelet-auth-recovery/runbook.ts';
 import { kubeletRestart } from '../../../domain/runbooks/kubelet-restart/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { decisionOn } from '../../support/decisions.ts';
 import {
   decideQuorum,

@@ -1,4 +1,3 @@
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
@@ -7,6 +6,7 @@ import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { EtcdDecision } from '../../../domain/runbooks/etcd-recovery/decide.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { secondsAfter } from '../observations.ts';
 
 export const etcdScripts = {

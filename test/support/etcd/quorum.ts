@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { inspectionOf } from '../../../activities/etcd-quorum-restore/simulated-inspection.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { knownValue } from '../../../activities/simulator/observations/etcd.ts';
@@ -9,6 +8,7 @@ import { defaultEtcdPolicy, defaultPolicy } from '../../../domain/run/policy/pol
 import type { QuorumDecision } from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
 import type { Inspection, SnapshotFile } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { etcdQuorumRestore } from '../../../domain/runbooks/etcd-quorum-restore/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { etcdMasterIn, healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 
 export const masterStates = {

@@ -1,4 +1,3 @@
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../domain/run/decide.ts';
@@ -8,6 +7,7 @@ import type { SpaceDecision } from '../../../domain/runbooks/etcd-space/decide.t
 import type { MemberSpace, SpaceMeasured } from '../../../domain/runbooks/etcd-space/observation.ts';
 import { type EtcdSpacePlan, spaceScripts } from '../../../domain/runbooks/etcd-space/parameters.ts';
 import { etcdSpace } from '../../../domain/runbooks/etcd-space/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { healthyObservation, masterOf, masters } from '../observations.ts';
 import { knownValue } from './observations.ts';
 

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { digestOf } from '../../../activities/engine/decide/digest.ts';
 import { simulatedKubeletRestart } from '../../../activities/kubelet-restart/simulated.ts';
 import { observationOf } from '../../../activities/simulator/observe.ts';
 import { nodeIn, type SimulatedNode } from '../../../activities/simulator/state.ts';
@@ -16,6 +15,7 @@ import type {
 } from '../../../domain/runbooks/kubelet-restart/observation.ts';
 import type { KubeletRestartPlan } from '../../../domain/runbooks/kubelet-restart/parameters.ts';
 import { kubeletRestart } from '../../../domain/runbooks/kubelet-restart/runbook.ts';
+import { digestOf } from '../../../lib/digest.ts';
 import { healthyCluster, type TestCluster } from '../../activities/simulator/state.ts';
 import { observedAt } from '../observations.ts';
 

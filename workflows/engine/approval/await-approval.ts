@@ -6,8 +6,10 @@ import {
   requiredApprovals,
   rulesChanged,
 } from '../../../domain/approvals/approval.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { driftLines, whatChanged } from '../../../domain/pages/drift.ts';
 import { riskOf } from '../../../domain/run/plan.ts';
+import { recheckValidMs } from '../../../domain/run/recheck.ts';
 import type { Drift } from '../../../domain/run/run.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
@@ -43,7 +45,9 @@ export async function awaitApproval(
     notifyWaitOver(run);
     // The plan may be hours old, so confirm that it still applies.
     enterPhase(run, 'deciding', 'Approved: rechecking the cluster before the first action');
+    const beganAt = Date.now();
     const seen = await evaluateUnpaused(planner, run);
+    run.approvalRecheck = { beganAt, validUntil: Date.now() + recheckValidMs, firstAttemptOnly: true };
     handleReset(run);
     if (seen.next === 'end') return seen;
     const changed = rulesChanged(run.policy, seen.proposal.plan, request);
@@ -91,13 +95,17 @@ async function awaitResponse(
   }
 }
 
-export function openApprovalRequest(run: Run, { digest, plan }: Proceed, number: number): ApprovalRequest {
+export function openApprovalRequest(
+  run: Run,
+  { digest, plan }: Pick<Proceed, 'digest' | 'plan'>,
+  continuesRun?: true,
+): ApprovalRequest {
   const { policy } = run;
   const { cluster, workflow, firstRun } = run.state;
   // A reset also changes the nonce, so that a redelivered approval does not count.
   const nonce = uuid4();
   const request: ApprovalRequest = {
-    id: `plan-${number}`,
+    id: `plan-${++run.approvalRequests}`,
     nonce,
     digest,
     mode: policy.approvals,
@@ -108,7 +116,9 @@ export function openApprovalRequest(run: Run, { digest, plan }: Proceed, number:
     opened: now(),
     deadline: new Date(Date.now() + policy.gateDeadlineMs).toISOString(),
     votes: [],
+    ...ifDefined({ askedAgainBecause: run.approvalNotAccepted, continuesRun }),
   };
+  delete run.approvalNotAccepted;
   run.state.gate = request;
   enterPhase(
     run,

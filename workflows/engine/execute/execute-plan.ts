@@ -1,20 +1,23 @@
 import { patched } from '@temporalio/workflow';
 import { titleOf } from '../../../domain/pages/summaries.ts';
-import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
-import type { ResolveAction, StepState } from '../../../domain/run/run.ts';
+import type { ResolveAction } from '../../../domain/run/run.ts';
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import { findStep } from '../../../domain/run/step.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { withPeriod } from '../../../domain/text.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
-import { type AskOrEnd, end, healed, stillUnhealthy, stopped, withdrew } from '../endings.ts';
-import { type Ending, enterPhase, logEvent, mustStop, now, requestStop, type Run } from '../run.ts';
-import { awaitDecision, awaitRollbackDecision, type Decision } from './blocked.ts';
-import { holdRollbackWhilePaused, holdWhilePaused } from './hold.ts';
+import { needsNewApproval, renewApproval, requireNewApproval } from '../approval/renew-approval.ts';
+import { type AskOrEnd, end, healed, stillUnhealthy } from '../endings.ts';
+import { enterPhase, logEvent, mustStop, requestStop, type Run } from '../run.ts';
+import { awaitDecision, type Decision } from './blocked.ts';
+import { holdWhilePaused } from './hold.ts';
 import { isPostponed, maxPostponements } from './point-of-no-return.ts';
+import { rollBack } from './roll-back.ts';
 import type { StepExecutor } from './step-executor.ts';
+import { hasStarted, mark, markNotStarted, markRunning, stateOf } from './step-states.ts';
 
 /**
  * Executes an approved plan step by step. A failed step waits for a decision and never ends the run. Returns to waiting
@@ -40,9 +43,11 @@ export async function executePlan(
       next += 1;
       continue;
     }
-    postponed += 1;
-    if (continuesAutomatically(run, failure, postponed)) continue;
+    const automatic = await handleAutomatically(run, failure, ++postponed);
+    if (automatic === 'ask') return { next: 'ask', proposal };
+    if (automatic === 'repeat') continue;
     postponed = 0;
+    stateOf(run, step.id)!.state = 'blocked';
     const decision = await decide(run, step, failure, adviceOn(runbook, plan, step, failure.type));
     if (mustStop(run)) return end(await rollBack(run, executor, plan));
     if (decision === 'skip') next += 1;
@@ -73,14 +78,29 @@ function retryIndex(executor: StepExecutor, plan: Plan, step: PlanStep, errorTyp
   return indexOf(plan, isKnown && from !== undefined ? from : step.id);
 }
 
-/** Whether the run continues without asking for a decision. `postponed` counts consecutive postponements. */
-function continuesAutomatically(run: Run, failure: Failure, postponed: number): boolean {
-  // The step withdrew the plan, so there is nothing to retry.
-  if (run.withdrawn) return true;
-  if (!isPostponed(failure) || postponed > maxPostponements) return false;
+/**
+ * Deals with a failure that needs no decision about the step. `repeat`: try the step again, unless the run is stopped.
+ * `ask`: nothing has been changed, so return to the approval request. `postponed` counts consecutive failures.
+ */
+async function handleAutomatically(
+  run: Run,
+  failure: Failure,
+  postponed: number,
+): Promise<'repeat' | 'ask' | undefined> {
+  if (run.withdrawn) return 'repeat';
+  if (needsNewApproval(failure)) {
+    if (hasStarted(run)) return (await renewApproval(run, failure.message)) ? 'repeat' : undefined;
+    requireNewApproval(run, failure.message);
+    return 'ask';
+  }
+  if (!isPostponed(failure) || postponed > maxPostponements) return undefined;
+  if (failure.needsRecheck) logEvent(run, `Repeating the safety checks: ${failure.message}`);
+  if (hasStarted(run)) return 'repeat';
   // An approval can be withdrawn until the first action starts, even during a pause.
-  if (!hasStarted(run)) reopenApprovalRequest(run);
-  return true;
+  reopenApprovalRequest(run);
+  if (!failure.needsRecheck) return 'repeat';
+  run.delayedStarts = (run.delayedStarts ?? 0) + 1;
+  return run.delayedStarts > maxPostponements ? undefined : 'ask';
 }
 
 /** Whether the next action may start. After a pause before the first action, the cluster is rechecked first. */
@@ -94,10 +114,6 @@ async function awaitClearance(run: Run): Promise<boolean> {
 
 function isStopped(run: Run): boolean {
   return mustStop(run) || run.withdrawn !== undefined;
-}
-
-function hasStarted({ state }: Run): boolean {
-  return state.steps.some(({ startedAt }) => startedAt !== undefined);
 }
 
 async function attempt(
@@ -122,8 +138,9 @@ async function attempt(
     return undefined;
   } catch (error) {
     const failure = describeFailure(error);
-    if (failure.notStarted && isPostponed(failure)) markNotStarted(state, before, failure.message);
-    else mark(state, isPostponed(failure) ? 'pending' : 'blocked', failure.message);
+    const willRepeat = isPostponed(failure) || needsNewApproval(failure);
+    if (failure.notStarted && willRepeat) markNotStarted(state, before, failure.message);
+    else mark(state, willRepeat ? 'pending' : 'blocked', failure.message);
     return failure;
   }
 }
@@ -157,79 +174,4 @@ function skip(run: Run, step: PlanStep, { by, reason }: Decision): void {
 
 function indexOf(plan: Plan, stepId: string): number {
   return plan.steps.findIndex((each) => each.id === stepId);
-}
-
-/**
- * Rolls back started steps in reverse order; past the point of no return, only those whose rollback is still valid.
- * Partially completed steps are included, because each rollback checks the current state first.
- */
-export async function rollBack(run: Run, executor: StepExecutor, plan: Plan): Promise<Ending> {
-  const { stop, withdrawn, state } = run;
-  const started = plan.steps.filter((step) => stateOf(run, step.id)?.startedAt !== undefined);
-  for (const step of started.toReversed()) {
-    const { rollback, alwaysRollBack } = executor(step);
-    if (rollback && (alwaysRollBack || !state.pastPointOfNoReturn))
-      await rollBackStep(run, step, titleOf(plan, step.id), rollback);
-  }
-  return withdrawn ? withdrew(state, withdrawn) : stopped(state, stop!);
-}
-
-async function rollBackStep(
-  run: Run,
-  step: PlanStep,
-  title: string,
-  rollback: (label: string) => Promise<RollbackResult>,
-): Promise<void> {
-  for (let postponed = 0; ;) {
-    await holdRollbackWhilePaused(run);
-    enterPhase(run, 'acting', `Rolling back: ${title}`);
-    const state = markRunning(run, step.id);
-    try {
-      const report = await rollback(`Roll back: ${title}`);
-      mark(state, report.kept ? 'done' : 'undone', report.sentence);
-      logEvent(run, report.sentence);
-      return;
-    } catch (error) {
-      const failure = describeFailure(error);
-      mark(state, 'blocked', failure.message);
-      if (isPostponed(failure) && ++postponed <= maxPostponements) continue;
-      postponed = 0;
-      const decision = await awaitRollbackDecision(run, step, failure);
-      if (decision?.action === 'skip') return skipRollback(run, step, state, decision);
-    }
-  }
-}
-
-/** The report must state which changes remain and who decided that. */
-function skipRollback(run: Run, step: PlanStep, state: StepState, { by, reason }: Decision): void {
-  const note = `Rollback skipped by ${by} (${reason}) after it failed with: ${state.note ?? 'no reason given'}`;
-  mark(state, 'skipped', note);
-  logEvent(run, `${step.id}: ${note}`);
-}
-
-function stateOf(run: Run, stepId: string): StepState | undefined {
-  return run.state.steps.find((each) => each.id === stepId);
-}
-
-function markRunning(run: Run, stepId: string): StepState {
-  const state = stateOf(run, stepId)!;
-  state.state = 'running';
-  state.startedAt = now();
-  delete state.endedAt;
-  delete state.note;
-  return state;
-}
-
-/** The step did not start this time. Keeps an earlier start time, so that an abort still rolls the step back. */
-function markNotStarted(state: StepState, before: string | undefined, note: string): void {
-  state.state = 'pending';
-  state.note = note;
-  if (before === undefined) delete state.startedAt;
-  else state.startedAt = before;
-}
-
-function mark(state: StepState, as: StepState['state'], note: string): void {
-  state.state = as;
-  state.endedAt = now();
-  state.note = note;
 }

@@ -60,12 +60,12 @@ export async function abortable<T>(run: Run, wait: () => Promise<T>): Promise<T>
 }
 
 /**
- * True if recoveries were paused after the run's own check, or the run postponed the step. The step has not failed, and
- * the run re-evaluates.
+ * True if recoveries were paused after the run's own check, the step's safety checks became outdated, or the run
+ * postponed the step. The step has not failed, and the run re-evaluates.
  */
-export function isPostponed({ type }: Failure): boolean {
-  return type === 'BrakeOn' || type === postponedType;
+export function isPostponed({ type, needsRecheck }: Failure): boolean {
+  return type === 'BrakeOn' || type === postponedType || needsRecheck === true;
 }
 
-/** If the worker keeps seeing a pause that the run does not see, a person must investigate. */
+/** If a step is postponed this often in a row, a person must investigate. */
 export const maxPostponements = 3;

@@ -1,12 +1,14 @@
 import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
 import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
 import { type Plan, planOf, type PlanStep } from '../../../domain/run/plan.ts';
+import { type Recheck, recheckValidMs, withRecheck } from '../../../domain/run/recheck.ts';
 import { findStep } from '../../../domain/run/step.ts';
 import { clusterQueue } from '../../messages.ts';
 import { labelled, observeOptions, stepRetryPolicy } from '../../temporal/activities.ts';
 import type { WorkflowDefinition } from '../definition.ts';
 import type { Action, ActivityCalls, StepContext, StepOptions } from '../procedure.ts';
 import { logEvent, publish, type Run } from '../run.ts';
+import { maxObservationAgeMs } from './fresh-observation.ts';
 import { holdWhilePaused } from './hold.ts';
 import { pastPointOfNoReturn } from './point-of-no-return.ts';
 
@@ -30,20 +32,32 @@ export function stepExecutor<P extends Plan>(
   return ({ id }) => {
     const { step, name } = findStep(runbook.steps, id)!;
     const { rollback, rollbackApplies, ...action } = procedure[step.id]!;
-    const context = (label: string) => stepContext(run, { id, name, label });
+    const context = (label: string, recheck?: Recheck) => stepContext(run, { id, name, label }, recheck);
     const canRollBack = rollback && (rollbackApplies?.(context('')) ?? true);
     return {
       ...action,
       verifies: step.verifies ?? false,
-      run: (label) => action.run(context(label)),
+      async run(label) {
+        const { approvalRecheck } = run;
+        delete run.approvalRecheck;
+        const recheck = action.recheck ? await timed(action.recheck, context(label)) : approvalRecheck;
+        return await action.run(context(label, recheck));
+      },
       rollback: canRollBack ? (label) => rollback(context(label)) : undefined,
     };
   };
 }
 
+async function timed(recheck: NonNullable<Action['recheck']>, step: StepContext): Promise<Recheck> {
+  const beganAt = Date.now();
+  await recheck(step);
+  return { beganAt, validUntil: Math.min(Date.now() + recheckValidMs, beganAt + maxObservationAgeMs) };
+}
+
 export function stepContext(
   run: Run,
   { id, name, label }: Record<'id' | 'name' | 'label', string>,
+  recheck?: Recheck,
 ): StepContext {
   const taskQueue = clusterQueue(run.request.cluster);
   return {
@@ -53,7 +67,8 @@ export function stepContext(
     soakMs: run.policy.soakMs,
     // A timestamp, because a reset can erase earlier attempts from the run's state but time always advances.
     attempt: Date.now(),
-    activities: bindActivities({ ...stepRetryPolicy, taskQueue }, label),
+    recheck,
+    activities: bindActivities({ ...stepRetryPolicy, taskQueue }, label, recheck),
     reads: bindActivities({ ...observeOptions, taskQueue }, label),
     pastPointOfNoReturn: (change, abortMeans) => pastPointOfNoReturn(run, id, change, abortMeans),
     recheckAfterPause: async (check) => {
@@ -72,13 +87,16 @@ export function stepContext(
   };
 }
 
-function bindActivities(defaults: ActivityOptions, label: string): ActivityCalls {
+function bindActivities(defaults: ActivityOptions, label: string, stepRecheck?: Recheck): ActivityCalls {
   const proxy = proxyActivities(defaults);
+  let current = stepRecheck;
   const bind =
     (name: string) =>
-    (input: unknown, { note, ...options }: StepOptions = {}) => {
+    (input: object, given: StepOptions = {}) => {
+      const { note, recheck, ...options } = { recheck: current, ...given };
+      if (current?.firstAttemptOnly) current = undefined;
       const summary = labelled(note === undefined ? label : `${label}: ${note}`);
-      return proxy[name]!.executeWithOptions({ ...summary, ...options }, [input]);
+      return proxy[name]!.executeWithOptions({ ...summary, ...options }, [withRecheck(input, recheck)]);
     };
   // Like the SDK's proxy, it has a property for every activity name.
   return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as ActivityCalls;

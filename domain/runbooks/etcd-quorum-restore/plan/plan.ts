@@ -1,3 +1,4 @@
+import { quorumRestoreApprovals } from '../../../approvals/approval.ts';
 import { planSteps } from '../../../run/step.ts';
 import { restoreOn } from '../platforms.ts';
 import { quorumSteps } from '../steps/index.ts';
@@ -18,7 +19,7 @@ export function planQuorumRestore(input: QuorumActivityInput, because: string): 
     cluster,
     target: cluster,
     because,
-    votesAtLeast: 2,
+    votesAtLeast: quorumRestoreApprovals,
     steps: planSteps(quorumSteps, input, cluster),
     proof: successCriteria(pins),
     residualRisk: [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { createDecideActivities } from '../../../../activities/engine/decide/index.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { decisionOn } from '../../../support/decisions.ts';
 import { incidentOn } from '../../../support/observations.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import type { KubeletEvidence, Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
 import { cleanupRefusals } from '../../../../domain/runbooks/cleanup/refusals.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { cleanupPlanIn, cleanupRunId, cleanupVerdict } from '../../../support/cleanups.ts';
 import { setOverrideReading } from '../../../support/leftovers.ts';
 import {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import { renderPlan } from '../../../../domain/pages/plan-text.ts';
@@ -10,6 +9,7 @@ import type { StepState } from '../../../../domain/run/run.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { cleanupPlanIn, cleanupVerdict } from '../../../support/cleanups.ts';
 import { addOverride, leftoverOverride, setOverrideReading } from '../../../support/leftovers.ts';
 import {

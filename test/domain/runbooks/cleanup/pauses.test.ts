@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { unknown } from '../../../../domain/cluster/reading.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';
 import type { Verdict } from '../../../../domain/run/verdict.ts';
 import type { CleanupDecision } from '../../../../domain/runbooks/cleanup/decide.ts';
 import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { cleanupPlanIn, cleanupVerdict } from '../../../support/cleanups.ts';
 import { addOverride, leavePaused, retainedEtcdData } from '../../../support/leftovers.ts';
 import {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { hostsOf, includesHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
@@ -9,6 +8,7 @@ import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import type { EtcdPlan } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { decideEtcd, etcdDecisionOn, outcomeOf, seenFor } from '../../../support/etcd/decisions.ts';
 import {
   addressChanged,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { decideAfter, decideEtcd, etcdDecisionOn, outcomeOf } from '../../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberRemoved } from '../../../support/etcd/faults.ts';
 import {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import {
   type KubeletClass,
   kubeletClasses,
@@ -14,6 +13,7 @@ import {
   type KubeletStrategy,
   strategyOf,
 } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { type Change, decideChanged } from '../../../support/decisions.ts';
 import {
   acceptBootstrap,

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { digestOf } from '../../../../activities/engine/decide/digest.ts';
 import { activitiesOn } from '../../../../activities/simulator/activities.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../../domain/diagnosis/diagnose.ts';
@@ -10,6 +9,7 @@ import type { CertificateDecision } from '../../../../domain/runbooks/node-certi
 import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
 import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
 import { nodeCertificates } from '../../../../domain/runbooks/node-certificates/runbook.ts';
+import { digestOf } from '../../../../lib/digest.ts';
 import { afterLongShutdown } from '../../../support/certificates.ts';
 import { withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
 import { healthyObservation, kubeletCsr, secondsAfter } from '../../../support/observations.ts';

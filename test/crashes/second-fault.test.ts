@@ -1,0 +1,3 @@
+import { describeSecondFaults } from '../temporal/support/second-fault.ts';
+
+describeSecondFaults('separate');
