@@ -64,6 +64,8 @@ export interface Gateway {
   retainedWorkflowIds(): Promise<Set<string> | undefined>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
+  /** What an open run last stored, for when no worker responds. Undefined if it has stored nothing. */
+  storedState(run: RunRef): Promise<RunState | undefined>;
   /** The result of a closed run; needs a worker only if the run was terminated. */
   result(run: RunRef): Promise<RecoveryResult>;
   /** The interim report of an open run; needs a worker. */

@@ -12,9 +12,11 @@ import { followRuns } from './approvals/follow-runs.ts';
 import { openReceipts } from './approvals/receipts.ts';
 import type { Verifier } from './approvals/verify-approval.ts';
 import type { WorkflowBundle } from './bundle.ts';
+import { createClusterCheck } from './check-cluster-known.ts';
 import type { Inventory } from './config/inventory.ts';
 import { commonGuards, guards } from './interceptors/guards.ts';
 import { limitChecks } from './interceptors/limit-checks.ts';
+import { createRecheckPlan } from './recheck-plan.ts';
 import { chooseQueues, type Selection, withSharedQueues } from './task-queues.ts';
 import { ownIdentity, pollsFor, RUNBOOK_POLLS } from './temporal/pollers.ts';
 import { workerVersion } from './version.ts';
@@ -66,6 +68,7 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
         activities: {
           ...touch,
           observeControlPlane: withRoutineChecks(options.activities.observeControlPlane),
+          recheckPlan: createRecheckPlan(options.activities),
         },
         interceptors: { activity: [limitChecks(), ...guards(entries, verifier)] },
         // More than a cluster ever uses, so the activities of unresponsive clusters cannot take all slots of a queue.
@@ -94,7 +97,7 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
     workflowBundle: await withSharedQueues(options.bundle, options.inventory),
     buildId: version,
     activityTaskPollerBehavior: { type: 'simple-maximum', maximum: RUNBOOK_POLLS },
-    activities: decide,
+    activities: { ...decide, checkClusterKnown: createClusterCheck(options.inventory) },
     interceptors: { activity: commonGuards() },
     maxCachedWorkflows: 50,
     // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the

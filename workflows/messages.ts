@@ -163,6 +163,8 @@ export interface HealthCheckResult extends ChangeReport {
   outageSince?: string;
   /** Baseline for the next check. Present only if this check inspected the etcd members and the operator. */
   etcd?: { sighting?: Sighting };
+  /** The runbook that was changing the cluster during this check. */
+  duringRun?: string;
   /** The open recovery, and whether this check started it. */
   recovery?: { workflowId: string; started: boolean; sentence: string };
   /** Why no recovery was started although a runbook applies: it would be refused, or was recently declined. */

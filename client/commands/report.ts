@@ -8,6 +8,7 @@ import type { Gateway, RunSummary } from '../gateway.ts';
 import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
+import { currentReport } from '../runs/current-state.ts';
 import { requireRun, requireRunById } from '../runs/find-run.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
@@ -62,8 +63,7 @@ async function findReport(
       : requireRunById(gateway, cluster, named));
     const open = run.status === 'RUNNING';
     if (!open) return { run, data: { open, ...(await gateway.result(run)) } };
-    const state = isText(context) ? {} : { state: await gateway.state(run) };
-    return { run, data: { open, ...state, report: await gateway.report(run) } };
+    return { run, data: { open, ...(await currentReport(gateway, run)) } };
   } catch (error) {
     if (!isFailure(error, 'NoRecovery')) throw error;
     const [kept, another] = await archivedReports(context, gateway, cluster, named);

@@ -13,6 +13,7 @@ import { SHORT_EXPIRY_MS } from '../approvals/statement.ts';
 import { predatesOpenRun, rowOf } from '../commands/status/health.ts';
 import { isFailure } from '../failure.ts';
 import type { Gateway, RunRef, RunSummary } from '../gateway.ts';
+import { currentReport, currentState } from '../runs/current-state.ts';
 import { runPage } from '../runs/run-view.ts';
 import { followReset } from '../triggers/after-reset.ts';
 import type { ApiResponse } from '../triggers/api.ts';
@@ -64,7 +65,11 @@ export async function showRun(visit: Visit, cluster: string, runId: string): Pro
     return { ...view, refreshMs: RUN_REFRESH_MS, isFallback: true };
   }
   const links = { webUi: runPage(gateway.place, run), path: approvalLink('', run) };
-  return runView({ ...details, ...links, noWorker: workers.clusters.length > 0 }, decider, visit.now());
+  return runView(
+    { ...details, ...links, noWorker: workers.clusters.length > 0 || details.state.storedAt !== undefined },
+    decider,
+    visit.now(),
+  );
 }
 
 function unlessNoWorker(error: unknown): undefined {
@@ -74,7 +79,7 @@ function unlessNoWorker(error: unknown): undefined {
 async function readOpen(visit: Visit, gateway: Gateway, run: RunSummary) {
   const { cluster } = run;
   const [state, pause, check] = await Promise.all([
-    gateway.state(run),
+    currentState(gateway, run),
     gateway.pauses.read(cluster),
     // A decision does not depend on the check.
     visit.latestCheck(visit, cluster).catch(() => undefined),
@@ -94,7 +99,7 @@ async function readClosed(gateway: Gateway, run: RunSummary) {
 export async function downloadReport(visit: Visit, cluster: string, runId: string): Promise<ApiResponse> {
   await admit(visit, cluster);
   const { gateway, run } = await findRun(visit, cluster, runId);
-  const body = run.status === 'RUNNING' ? await gateway.report(run) : (await gateway.result(run)).report;
+  const body = (await (run.status === 'RUNNING' ? currentReport(gateway, run) : gateway.result(run))).report;
   const headers = { 'content-disposition': `attachment; filename="${cluster}-${shortRunId(run.runId)}.md"` };
   return { status: 200, headers, body };
 }

@@ -14,7 +14,17 @@ import { testNotifiers, undelivered } from './notifications.ts';
 import { listRuns, retainedWorkflowIds } from './runs/list-runs.ts';
 import { startAndWait } from './runs/messaging.ts';
 import { pauseGateway } from './runs/pauses.ts';
-import { findRun, isOpen, queryRun, respond, resultOf, runWithId, send, stateOf } from './runs/recoveries.ts';
+import {
+  findRun,
+  isOpen,
+  queryRun,
+  respond,
+  resultOf,
+  runWithId,
+  send,
+  stateOf,
+  storedStateOf,
+} from './runs/recoveries.ts';
 import { startRecovery } from './runs/start-recovery.ts';
 import { listWorkers, queueOf, queuesOf, requireWorkers, workerWait } from './workers.ts';
 
@@ -54,6 +64,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     runs: (filter) => listRuns(session, filter),
     retainedWorkflowIds: () => retainedWorkflowIds(session),
     state: (run) => stateOf(session, run),
+    storedState: (run) => storedStateOf(session, run),
     result: (run) => resultOf(session, run),
     report: (run) => queryRun(session, run, reportQuery, 'query the report of'),
     respond: (run, response) => respond(session, run, response),

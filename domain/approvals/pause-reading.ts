@@ -65,3 +65,9 @@ export async function describeRun<Description>(
     throw error;
   }
 }
+
+/**
+ * A step's activity can return, with its result, when the worker last saw that recoveries were not paused. That saves
+ * the run its own reading before the next step, which would be a row between any two steps in the Web UI's timeline.
+ */
+export const pauseFields = { request: 'readPauseAfterwards', result: 'notPausedAt' } as const;

@@ -1,5 +1,6 @@
 import { wasNotInspected } from '../cluster/cost.ts';
 import { isCause, isCausedBy } from '../diagnosis/causes/causes.ts';
+import { describeDuringRun } from '../diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../diagnosis/finding.ts';
 import { apiOutageOf } from '../diagnosis/outage.ts';
 import type { HealthVerdict } from '../diagnosis/overview/checks.ts';
@@ -45,6 +46,7 @@ interface CheckResult {
   findings: Finding[];
   verdict?: HealthVerdict['verdict'];
   notProposed?: string;
+  duringRun?: string;
   cost: { milliseconds: number };
 }
 
@@ -137,7 +139,8 @@ function faultOf(finding: Finding, result: CheckResult): Fault {
   };
 }
 
-function whyNoRecovery({ remedy }: Finding, { findings, notProposed }: CheckResult): string {
+function whyNoRecovery({ remedy }: Finding, { findings, notProposed, duringRun }: CheckResult): string {
+  if (duringRun !== undefined) return describeDuringRun(duringRun);
   if (!('runbook' in remedy)) return 'No runbook repairs this fault.';
   if (notProposed !== undefined && chooseRunbook(findings)?.runbook.name === remedy.runbook)
     return `${remedy.runbook} was not started: ${notProposed}`;

@@ -2,6 +2,7 @@ import { effectiveResponses, missingApprovals } from '../approvals/approval.ts';
 import { ifDefined } from '../if-defined.ts';
 import { plain } from '../pages/markdown.ts';
 import { commandOf } from '../pages/next-steps.ts';
+import { describeRepeatedRequest } from '../pages/progress-text.ts';
 import { approvedBy, doneOf, endOf } from '../pages/run-summary.ts';
 import { summaryOf } from '../pages/summaries.ts';
 import { shellWord } from '../pages/waiting.ts';
@@ -118,6 +119,7 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
     sentence: `${wait}: ${afterColon(problem)}`,
     details: [
       drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
+      plain((gate && describeRepeatedRequest(gate)) ?? '', 600),
       approvers.length > 0 ? `Approved so far by ${approvers.join(', ')}.` : '',
       planned && `Plan: ${planned}`,
       impact,

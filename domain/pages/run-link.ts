@@ -15,3 +15,9 @@ export function approvalLink(
   const run = runId === undefined ? '' : `/runs/${encodeURIComponent(runId)}`;
   return `${origin}/clusters/${encodeURIComponent(cluster)}${run}`;
 }
+
+/** The URL of the Web UI's list of workflows, without health checks, notifications and other housekeeping. */
+export function recoveriesLink({ webUi, namespace }: { webUi: string; namespace: string }): string {
+  const query = encodeURIComponent('WorkflowId STARTS_WITH "recovery/"');
+  return `${webUi.replace(/\/+$/, '')}/namespaces/${namespace}/workflows?query=${query}`;
+}

@@ -3,7 +3,7 @@ import type { ApprovalMode } from '../run/policy/policy.ts';
 import { isAbortable, type Outcome, type RunState, type StepState } from '../run/run.ts';
 import { labelOf } from './labels.ts';
 import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts';
-import { evidenceTable, refusedMessages } from './parts.ts';
+import { refusedMessages } from './parts.ts';
 import { diffBlock, planTable, scriptList, successCriteria } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
@@ -11,14 +11,14 @@ import { menuFor, shellWord, waitingSections } from './waiting.ts';
 
 /**
  * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.
- * Required actions come first; sections that exceed the size limit are dropped from the end.
+ * A plan comes before the way to approve it, and other required actions come first. Sections that exceed the size limit are dropped from the end.
  */
 export function renderDetails(state: RunState): string {
   return joinWithinLimit([
     headline(state),
-    ...waitingSections(state),
-    overview(state),
-    shortPlan(state),
+    ...(state.phase === 'waiting-for-approval'
+      ? [overview(state), shortPlan(state), ...waitingSections(state)]
+      : [...waitingSections(state), overview(state)]),
     evidenceSection(state),
     steps(state),
     plan(state),
@@ -34,11 +34,12 @@ const modes: Record<ApprovalMode, string> = {
   signed: 'signed (each name is verified by a key)',
 };
 
-function statusOf({ outcome, phase, paused, actedBefore }: RunState): string {
+function statusOf({ outcome, phase, paused, actedBefore, gate }: RunState): string {
   if (outcome) return labelOf(outcome.status);
   if (paused) return '**paused**';
   if (phase === 'blocked') return `**${phases.blocked}**`;
   if (phase !== 'waiting-for-approval') return phases[phase];
+  if (gate?.continuesRun) return `**${phases[phase]}**; the plan is partly executed`;
   const before = actedBefore
     ? 'the run may have made changes before it was reset'
     : 'nothing has been changed';
@@ -86,7 +87,7 @@ function evidenceSection({ phase, verdict }: RunState): string {
   const left = verdict.evidence.length - shown.length;
   return paragraphs(
     '### Findings',
-    evidenceTable(shown, { fact: 300, source: 120 }),
+    list(shown.map(({ fact, source }) => `${safe(fact, 300)} (${safe(source, 120)})`)),
     left > 0 && `and ${left} more. The \`state\` query returns the full list.`,
   );
 }

@@ -1,8 +1,10 @@
 import type { RecordedResponse } from '../approvals/approval.ts';
 import { describeRemainingChanges, mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import type { OutcomeStatus, RunState, StepState } from '../run/run.ts';
+import { sentenceCase } from '../text.ts';
 import { clock, code, list, safe } from './markdown.ts';
 import { commandOf } from './next-steps.ts';
+import { describeInterruptions, describeProgress } from './progress-text.ts';
 import { headingOf, summaryOf } from './summaries.ts';
 
 /** The summary at the top of the report and the run page, suitable for a ticket. Times are UTC for all readers. */
@@ -38,9 +40,11 @@ export const phases: Record<RunState['phase'], string> = {
 };
 
 /** "Recovered on 18 December 2026, 02:04 to 02:05 UTC (KubeletAuthRecovery)." */
-export function endingOf({ startedAt, outcome, runbook, phase, paused }: RunState): string {
+export function endingOf({ startedAt, outcome, runbook, phase, paused, storedAt }: RunState): string {
   const started = `${dateOf(startedAt)}, ${minuteOf(startedAt)}`;
   if (!outcome) {
+    if (storedAt !== undefined)
+      return `Open since ${started} UTC, and stalled: no worker is responding. This is the progress that the run stored at ${clock(storedAt)} UTC (${runbook}).`;
     const now = paused ? 'paused' : phases[phase];
     return `Open since ${started} UTC: the run is ${now} (${runbook}).`;
   }
@@ -60,6 +64,7 @@ export function briefOf(state: RunState): string {
     ['What happened', happenedIn(state)],
     ...(state.outcome ? endedFacts(state) : openFacts(state)),
     ['Approved by', approvedBy(state)],
+    ['Interrupted', describeInterruptions(state)],
     ['Left to do', leftToDo(state)],
   ];
   return list(facts.flatMap(([name, text]) => (text ? [`**${name}:** ${safe(text, 1_000)}`] : [])));
@@ -76,6 +81,7 @@ function openFacts(state: RunState): Fact[] {
     ['Plan', plan],
     ['Impact', impact],
     ['Done so far', doneOf(state)],
+    ['Progress', describeProgress(state)],
   ];
 }
 
@@ -151,4 +157,16 @@ function dateOf(time: string): string {
 
 function minuteOf(time: string): string {
   return clock(time).slice(0, 5);
+}
+
+/** The summary for the run's memo, which the Web UI shows as plain text, also without a worker. */
+export function statusFacts(state: RunState): Record<string, string> {
+  const { plan, outcome, phase } = state;
+  const facts: Fact[] = [
+    ['State', outcome ? endings[outcome.status] : sentenceCase(phases[phase])],
+    ['Progress', describeProgress(state)],
+    ['Plan', plan && summaryOf(plan).plan],
+    ['Approved by', approvedBy(state)],
+  ];
+  return Object.fromEntries(facts.flatMap(([name, text]) => (text ? [[name, text.slice(0, 1000)]] : [])));
 }

@@ -7,6 +7,7 @@ import type { BlockedStep, RunState } from '../run/run.ts';
 import { withPeriod } from '../text.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';
+import { describeRepeatedRequest } from './progress-text.ts';
 
 /** Explains what a run is waiting for and exactly what to send. */
 export function waitingSections(state: RunState): string[] {
@@ -49,16 +50,24 @@ function approvalSection({ cluster, actedBefore }: RunState, open: ApprovalReque
   const missing = missingApprovals(open);
   const approvals = missing === 1 ? 'approval' : 'approvals';
   const consequence = actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.';
-  const requirement = `The plan needs ${missing} more ${approvals} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${consequence}`;
+  const requirement = `The plan needs ${missing} more ${approvals} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}.`;
+  const otherwise = open.continuesRun ? '' : ` Otherwise the run ends and nothing ${consequence}`;
+  const repeated = describeRepeatedRequest(open);
   const ways = open.mode === 'signed' ? signedInstructions(cluster, open) : openInstructions(cluster, open);
   const given = votes.length > 0 && responsesTable(votes.slice(-6));
-  return paragraphs(...ways, requirement, given);
+  return paragraphs(
+    '### Approval',
+    repeated && safe(repeated, 800),
+    ...ways,
+    `${requirement}${otherwise}`,
+    given,
+  );
 }
 
 function openInstructions(cluster: string, open: ApprovalRequest): string[] {
   const command = code(`cpr approve ${shellWord(cluster)}`);
   return [
-    `To approve the plan below, paste this into ${menuFor('vote')} and replace each \`<…>\`:`,
+    `To approve the plan, paste this into ${menuFor('vote')} and replace each \`<…>\`:`,
     jsonBlock(approvalPayload(open)),
     `${reloadHint} The decision can also be \`reject\` or \`withdraw\`. In a terminal, run ${command}.`,
   ];

@@ -85,7 +85,17 @@ export interface RunState {
   verdict?: Verdict;
   /** The diagnosis of the whole cluster after a repair. */
   finalCheck?: DiagnosisResult;
+  /** When the run could not continue, because no worker was running. Set when the run ends. */
+  interruptions?: Interruption[];
+  /** Set by a client: no worker responds, so this state is the progress that the run last stored. It has no timeline. */
+  storedAt?: string;
   outcome?: Outcome;
+}
+
+/** ISO 8601. The worker stopped at or after `from`. */
+export interface Interruption {
+  from: string;
+  to: string;
 }
 
 export interface StepState {

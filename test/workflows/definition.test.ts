@@ -10,7 +10,7 @@ import { replacementOn } from '../../domain/runbooks/master-replacement/platform
 import { nodeCertificates } from '../../domain/runbooks/node-certificates/runbook.ts';
 import { observeMasters } from '../../workflows/engine/observe/observe-masters.ts';
 import { runRunbook } from '../../workflows/engine/run-runbook.ts';
-import { createQuorumObserver } from '../../workflows/etcd-quorum-restore/observe.ts';
+import { observeQuorum } from '../../workflows/etcd-quorum-restore/observe.ts';
 import { restoreQuorum } from '../../workflows/etcd-quorum-restore/workflow.ts';
 import { freeSpace } from '../../workflows/etcd-space/workflow.ts';
 import * as workflows from '../../workflows/index.ts';
@@ -28,7 +28,15 @@ test('every runbook in the registry is a named workflow', () => {
 });
 
 test('each procedure has the steps of its runbook, in the same order', () => {
-  const pins = { target: {}, masters: [], workers: [] };
+  const pins = {
+    target: {},
+    masters: [],
+    workers: [],
+    survivors: [],
+    isRescue: true,
+    old: { entry: {} },
+    machine: { entry: {} },
+  };
   const actionsOf = (name: string, platformName?: string) =>
     Object.keys(procedureOf({ runbook: name, pins: { ...pins, platformName } } as never));
   for (const { name, steps } of runbooks.filter(({ definition }) => !definition)) {
@@ -69,7 +77,7 @@ test('no runbook imports another', () => {
 
 /** Never called: `npm run check` fails if one of the mistakes below starts to compile. */
 export function mistakesThatMustNotCompile(input: RecoveryInput) {
-  const definition = { runbook: etcdQuorumRestore, observe: createQuorumObserver() };
+  const definition = { runbook: etcdQuorumRestore, observe: observeQuorum };
   const { detailActivity: _, ...withoutDetails } = nodeCertificates;
   const target = { cluster: 'a', node: 'b', runId: 'c' };
   return [

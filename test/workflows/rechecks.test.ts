@@ -165,7 +165,7 @@ describe('a step stops', () => {
       observeControlPlane: healthyObservation,
       objectToRestart: () => ({ because: 'master-2 is down' }),
     });
-    const grantAdmin = async () => recoverKubelet(plan)['admin-kubeconfig'].run(stepOf(run));
+    const grantAdmin = async () => recoverKubelet(plan)['admin-kubeconfig'].recheck!(stepOf(run));
     await assert.rejects(grantAdmin, refused);
     interrupt.abort();
     await assert.rejects(grantAdmin, postponed);
@@ -195,6 +195,6 @@ describe('a step stops', () => {
       recoveryHistory: () => ({}),
       decideCleanup: () => ({ kind: 'refuse', reason: 'NodeUnhealthy', evidence: [] }),
     });
-    await assert.rejects(cleanUp(plan)['resume-remediators'].run(stepOf(run)), refused);
+    await assert.rejects(cleanUp(plan)['resume-remediators'].recheck!(stepOf(run)), refused);
   });
 });

@@ -10,7 +10,7 @@ import {
   requireWorkflow,
 } from './approval-guard.ts';
 import { intercept, requestedCluster } from './intercept.ts';
-import { guardPause } from './pause-guard.ts';
+import { guardPause, readPauseAfterwards } from './pause-guard.ts';
 import { guardRecheck } from './recheck-guard.ts';
 
 /** Interceptors for every queue. The first is outermost, so it also redacts errors thrown by the others. */
@@ -27,6 +27,7 @@ export function guards(
   return [
     ...commonGuards(),
     guardCluster(names),
+    readPauseAfterwards(),
     guardApprovalMode(clusters),
     ...(verifier ? [guardSignedApprovals(verifier)] : []),
     guardPause(),

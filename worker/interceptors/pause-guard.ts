@@ -4,6 +4,8 @@ import { failure } from '../../activities/common/failure.ts';
 import { heartbeating } from '../../activities/common/heartbeat.ts';
 import type { Activities } from '../../activities/contract.ts';
 import { readBrake } from '../../activities/engine/temporal/pause.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { pauseFields } from '../../domain/approvals/pause-reading.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { pauseWorkflowId } from '../../workflows/messages.ts';
 import { intercept, requestedCluster } from './intercept.ts';
@@ -12,7 +14,8 @@ import { intercept, requestedCluster } from './intercept.ts';
  * Activities that still run while recoveries are paused: reads, and those that only undo cpr's own changes.
  * Any activity not listed here is blocked, so an omission fails safe.
  */
-const allowedWhilePaused: readonly (keyof Activities)[] = [
+const allowedWhilePaused: readonly (keyof Activities | 'recheckPlan')[] = [
+  'recheckPlan',
   'readPolicy',
   'observeControlPlane',
   'observeKubelet',
@@ -89,4 +92,16 @@ async function refuseWhilePaused(cluster: string): Promise<void> {
     ? 'nothing was changed'
     : 'this attempt changed nothing, but an earlier one may have: the step checks for that when it resumes';
   throw failure('BrakeOn', `recoveries of ${cluster} are paused (${by}: ${reason}); ${done}`, { unbegun });
+}
+
+/** See `pauseFields`. The activity itself sees neither field. */
+export function readPauseAfterwards(): ActivityInterceptorsFactory {
+  return intercept(async (input, next) => {
+    const { [pauseFields.request]: isRequested, ...rest } = fieldsOf(input.args[0]) ?? {};
+    if (isRequested === undefined) return await next(input);
+    const result = await next({ ...input, args: [rest] });
+    const workflowId = pauseWorkflowId(requestedCluster(input) ?? '');
+    const reading = fieldsOf(result) && (await heartbeating(() => readBrake({ workflowId })));
+    return reading?.state === 'off' ? { ...fieldsOf(result), [pauseFields.result]: Date.now() } : result;
+  });
 }

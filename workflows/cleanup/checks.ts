@@ -7,34 +7,35 @@ import { recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
+import { observerOf } from '../engine/observe/observe-run.ts';
+import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import type { StepContext } from '../engine/procedure.ts';
-import { now, reportApiRoute, type Run, setPolicy } from '../engine/run.ts';
-import { clusterActivities, decisionOf, labelled, runHistory } from '../temporal/activities.ts';
+import { now, type Run } from '../engine/run.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { overrideActivities } from '../temporal/override-activities.ts';
 
 /** Limits an observation to one kind of leftover. `label` identifies the requesting step. */
-type ObservationScope = { label: ActivityOptions } & ({ about: 'node'; node: string } | { about: 'pauses' });
+type ObservationScope = { label: string } & ({ about: 'node'; node: string } | { about: 'pauses' });
 
-export async function observeLeftovers(run: Run, scope?: ObservationScope): Promise<Verdict> {
-  const { runId } = run;
-  const { cluster } = run.request;
-  const { observe } = clusterActivities(cluster);
-  const workflowId = recoveryWorkflowId(cluster);
-  const label = scope?.label ?? labelled(`Observe ${cluster}`);
-  const [{ policy, scripts }, history, observation] = await Promise.all([
-    observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
-    runHistory.recoveryHistory.executeWithOptions(labelled('List open recoveries'), [
-      { workflowId, watchdog: watchdogId(cluster) },
-    ]),
-    observe.observeControlPlane.executeWithOptions(label, [{ cluster }]),
+export function observeLeftovers(observer: Observer): Promise<Verdict> {
+  return observeIn(observer);
+}
+
+async function observeIn(observer: Observer, scope?: ObservationScope): Promise<Verdict> {
+  const { runId, reads } = observer;
+  const { cluster } = observer.request;
+  const [settings, history, observation] = await Promise.all([
+    readSettings(observer),
+    observer.recoveryHistory({ workflowId: recoveryWorkflowId(cluster), watchdog: watchdogId(cluster) }),
+    reads.observeControlPlane({ cluster }, { note: scope?.label ?? `Observe ${cluster}` }),
   ]);
-  setPolicy(run, policy);
-  reportApiRoute(run, observation.api);
-  const request = scope?.about === 'node' ? { ...run.request, node: scope.node } : run.request;
+  observer.record(settings, observation.api);
+  const { policy, scripts } = settings;
+  const request = scope?.about === 'node' ? { ...observer.request, node: scope.node } : observer.request;
   const open = history.open ? [history.open.runId] : [];
   const { leaseWatched } = history;
   const about = scope && { about: scope.about };
-  return await decisionOf(cleanup, labelled('Decide'), {
+  return await observer.decide(cleanup, {
     observation,
     request,
     policy,
@@ -42,7 +43,7 @@ export async function observeLeftovers(run: Run, scope?: ObservationScope): Prom
     scripts,
     open,
     leaseWatched,
-    now: now(),
+    now: observer.now(),
     ...about,
   });
 }
@@ -52,7 +53,7 @@ export async function observeLeftovers(run: Run, scope?: ObservationScope): Prom
  * the meantime.
  */
 export async function recheckSafeToResume({ run, label }: StepContext): Promise<void> {
-  const verdict = await observeLeftovers(run, { about: 'pauses', label: labelled(label) });
+  const verdict = await observeIn(observerOf(run), { about: 'pauses', label });
   if (verdict.kind === 'proceed' || verdict.reason === 'NothingLeft') return;
   const seen = verdict.evidence.map(({ fact }) => fact);
   throw ApplicationFailure.nonRetryable([verdict.because, ...seen].join('; '), 'PreconditionFailed');
@@ -72,7 +73,7 @@ export async function verifyClean(
       .map((target) => verifyOverrideReverted(plan.cluster, target, label)),
   );
   if (isDone('resume-remediators')) postconditions.push(await verifyResumed(run, plan, label));
-  if (plan.target !== plan.cluster) postconditions.push(await verifyNodeClean(run, plan, label, skipped));
+  if (plan.target !== plan.cluster) postconditions.push(await verifyNodeClean(run, plan, summary, skipped));
   const sentence =
     postconditions.length === 0
       ? 'All steps were skipped: nothing to verify'
@@ -116,10 +117,10 @@ async function verifyResumed(
 async function verifyNodeClean(
   run: Run,
   { target: node }: CleanupPlan,
-  label: ActivityOptions,
+  label: string,
   skipped: string[],
 ): Promise<string> {
-  const verdict = await observeLeftovers(run, { about: 'node', node, label });
+  const verdict = await observeIn(observerOf(run), { about: 'node', node, label });
   if (verdict.kind === 'refuse' && verdict.reason === 'NothingLeft')
     return [`no leftovers remain on ${node}`, ...verdict.evidence.map(({ fact }) => fact)].join('; ');
   const left =

@@ -2,15 +2,15 @@ import type { Verdict } from '../../domain/run/verdict.ts';
 import type { RebuildPlan } from '../../domain/runbooks/control-plane-rebuild/parameters.ts';
 import { controlPlaneRebuild } from '../../domain/runbooks/control-plane-rebuild/runbook.ts';
 import { abortMeans, type RebuildStepId } from '../../domain/runbooks/control-plane-rebuild/steps.ts';
+import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import { type Procedure, upTo, waitsUpTo } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
-import { now, type Run, setPolicy } from '../engine/run.ts';
+import { now } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
-import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
 
 /** Turns a blank machine into the control plane, from a backup. Started by `cpr rescue --from`. */
 export function ControlPlaneRebuild(input: RecoveryInput): Promise<RecoveryResult> {
-  return runRunbook(input, { runbook: controlPlaneRebuild, observe, procedure: rebuild });
+  return runRunbook(input, { runbook: controlPlaneRebuild, observe: observeMachine, procedure: rebuild });
 }
 
 /** The steps in order. */
@@ -41,22 +41,23 @@ export function rebuild({ cluster, pins }: RebuildPlan): Procedure<RebuildStepId
   };
 }
 
-async function observe(run: Run): Promise<Verdict> {
-  const { request, runId } = run;
+export async function observeMachine(observer: Observer): Promise<Verdict> {
+  const { request, runId, reads } = observer;
   const { cluster } = request;
   // The machine may have to pull images.
-  const options = { ...labelled('Inspect the machine'), startToCloseTimeout: '8m' } as const;
-  const [{ policy, scripts }, observation] = await Promise.all([
-    readPolicyOf(cluster),
-    clusterActivities(cluster).observe.inspectRebuild.executeWithOptions(options, [{ cluster }]),
+  const options = { note: 'Inspect the machine', startToCloseTimeout: '8m' } as const;
+  const [settings, observation] = await Promise.all([
+    readSettings(observer),
+    reads.inspectRebuild({ cluster }, options),
   ]);
-  setPolicy(run, policy);
-  return await decisionOf(controlPlaneRebuild, labelled('Decide'), {
+  observer.record(settings);
+  const { policy, scripts } = settings;
+  return await observer.decide(controlPlaneRebuild, {
     observation,
     request,
     policy,
     runId,
     scripts,
-    now: now(),
+    now: observer.now(),
   });
 }

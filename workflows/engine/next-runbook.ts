@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { known } from '../../domain/cluster/reading.ts';
 import { isCause } from '../../domain/diagnosis/causes/causes.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
@@ -7,11 +6,12 @@ import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
 import { observeMembers } from '../health-check/observe-members.ts';
 import { decisions, labelled, observeBriefly } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
+import { patchedBefore050 } from '../temporal/patches.ts';
 import type { Ending, Run } from './run.ts';
 
 /** A runbook verifies only its own repair. If the cluster has another fault, the ending names the runbook for it. */
 export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending> {
-  if (!['healed', 'owed'].includes(ending.status) || !patched('name-next-runbook')) return ending;
+  if (!['healed', 'owed'].includes(ending.status) || !patchedBefore050('name-next-runbook')) return ending;
   const { cluster, runbook, plan } = run.state;
   const advise = (advice: string) => ({ ...ending, handOver: `${advice} ${ending.handOver ?? ''}`.trim() });
   try {

@@ -1,10 +1,4 @@
-import {
-  allHandlersFinished,
-  type ChildWorkflowHandle,
-  condition,
-  patched,
-  workflowInfo,
-} from '@temporalio/workflow';
+import { allHandlersFinished, type ChildWorkflowHandle, condition, workflowInfo } from '@temporalio/workflow';
 import type { NotificationEvent } from '../../domain/notifications/notification.ts';
 import { notificationFor } from '../../domain/notifications/text.ts';
 import { safe } from '../../domain/pages/markdown.ts';
@@ -12,6 +6,7 @@ import { defaultPolicy } from '../../domain/run/policy/policy.ts';
 import type { NotificationInput } from '../messages.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import { throttledInterval } from '../temporal/history-limits.ts';
+import { patchedBefore050 } from '../temporal/patches.ts';
 import { startDetached } from '../temporal/start-detached.ts';
 import { logEvent, now, type Run } from './run.ts';
 
@@ -26,14 +21,16 @@ export function sendNotification(run: Run, event: NotificationEvent, reminder = 
 
 /** Tells the `Incident` workflow that the run is no longer waiting for a person. */
 export function notifyWaitOver(run: Run): void {
-  if (run.notifications.isWaiting && patched('resolve-after-wait')) sendNotification(run, 'alerts-resolved');
+  if (run.notifications.isWaiting && patchedBefore050('resolve-after-wait'))
+    sendNotification(run, 'alerts-resolved');
 }
 
 /** A CLI user sees the outcome directly, so a CLI run notifies only if it sent an earlier notification. */
 export async function notifyEnd(run: Run): Promise<void> {
   if (run.notifications.isAny || run.request.origin !== 'cli') {
     // If no observation succeeded, the run has no policy, and the notification looks up its own targets.
-    if (run.policy === defaultPolicy && patched('notify-without-policy')) send(run, 'ended', false, {});
+    if (run.policy === defaultPolicy && patchedBefore050('notify-without-policy'))
+      send(run, 'ended', false, {});
     else sendNotification(run, 'ended');
   }
   // Closing before the child starts would drop the notification. After a reset, Temporal may never confirm the start.
@@ -68,7 +65,7 @@ function send(
     warning,
   });
   if (notice.run && notifications.hasOwnAlert) notice.run.ownAlert = true;
-  notifications.hasOwnAlert = !patched('alerts-follow-faults') && notice.needsSomebody;
+  notifications.hasOwnAlert = !patchedBefore050('alerts-follow-faults') && notice.needsSomebody;
   notifications.isWaiting = notice.needsSomebody;
   const input: NotificationInput = { notice, ...to };
   if (event !== 'ended' && notice.needsSomebody)

@@ -1,3 +1,4 @@
+import { proxyActivities } from '@temporalio/workflow';
 import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
 import { type DifferenceChoices, validateDifferenceChoices } from '../../domain/run/choices/difference.ts';
 import { type ReplaceChoices, validateReplaceChoices } from '../../domain/run/choices/replace.ts';
@@ -9,9 +10,11 @@ import {
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';
+import { labelled } from '../temporal/activities.ts';
 import { badRequest } from '../temporal/failures.ts';
+import { isSince050 } from '../temporal/patches.ts';
 
-const example = '{"cluster":"prod-eu-1","requester":"you","origin":"web-ui"}';
+const example = '{"cluster":"prod-eu-1"}';
 
 /**
  * Validates the input first, because a run can be started from anywhere, including the Web UI. The workflow ID is the
@@ -20,7 +23,7 @@ const example = '{"cluster":"prod-eu-1","requester":"you","origin":"web-ui"}';
 export function readRequest(input: unknown, workflowId: string): RecoveryRequest {
   const fields = fieldsOf(input) ?? {};
   const cluster = nameIn(fields, 'cluster');
-  const requester = nameIn(fields, 'requester');
+  const requester = fields['requester'] === undefined ? 'web-ui' : nameIn(fields, 'requester');
   if (workflowId !== recoveryWorkflowId(cluster)) {
     throw invalidRequest(
       `expected the workflow ID ${recoveryWorkflowId(cluster)}, got ${workflowId}: the ID is the cluster's lock`,
@@ -105,4 +108,21 @@ function nameIn(fields: Record<string, unknown>, field: string): string {
 
 function invalidRequest(what: string): Error {
   return badRequest(`${what}. Example input: ${example}`);
+}
+
+export interface ClusterCheck {
+  checkClusterKnown(input: { cluster: string }): Promise<{ unknown?: string }>;
+}
+
+/** Fails the run if its cluster's name is mistyped. Every other origin has checked the name already. */
+export async function requireKnownCluster({ cluster, origin }: RecoveryRequest): Promise<void> {
+  if (origin !== 'web-ui' || !isSince050()) return;
+  const { checkClusterKnown } = proxyActivities<ClusterCheck>({
+    ...labelled(`Look up ${cluster}`),
+    startToCloseTimeout: '10s',
+    retry: { maximumAttempts: 3 },
+  });
+  // If the check itself fails, the first observation reports a missing worker.
+  const { unknown } = await checkClusterKnown({ cluster }).catch(() => ({ unknown: undefined }));
+  if (unknown !== undefined) throw badRequest(unknown);
 }

@@ -1,12 +1,15 @@
 import { allHandlersFinished, CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
 import { renderReport } from '../../domain/pages/report.ts';
+import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import { findStep } from '../../domain/run/step.ts';
 import type { Proceed } from '../../domain/run/verdict.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { copyReport } from '../services/report-copy.ts';
+import { labelled, runHistory } from '../temporal/activities.ts';
+import { isSince050, markRelease } from '../temporal/patches.ts';
 import { truncateToFit } from '../temporal/payload-limits.ts';
 import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
 import { listenForResolvedAlerts } from './approval/monitor.ts';
@@ -18,7 +21,7 @@ import { receiveCancel, registerHandlers } from './handlers/handlers.ts';
 import { withNextRunbook } from './next-runbook.ts';
 import { notifyEnd } from './notify.ts';
 import { evaluate } from './observe/evaluate.ts';
-import { readRequest } from './request.ts';
+import { readRequest, requireKnownCluster } from './request.ts';
 import { type Ending, enterPhase, now, openRun, renderSafely, type Run, showPlan } from './run.ts';
 
 /** The run gives up after this many consecutive plans become outdated before execution. */
@@ -40,17 +43,20 @@ export async function runRunbook<P extends Plan>(
   definition: WorkflowDefinition<P>,
 ): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
+  markRelease();
   const run = openRun(definition.runbook.name, request);
   registerHandlers(run);
   listenForResolvedAlerts(run);
   CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
   return await CancellationScope.nonCancellable(async () => {
+    await requireKnownCluster(request);
     const executorFor = (plan: Plan) => stepExecutor(definition, run, plan);
-    const reached = await recover({ ...definition, executorFor }, run);
+    const reached = await recover({ memory: {}, ...definition, executorFor }, run);
     // Close first, so that an abort whose signature is still being verified is not acknowledged.
     run.state.phase = 'closed';
     const cleaned = definition.cleanUp ? await definition.cleanUp(run, reached) : reached;
     const ending = await withNextRunbook(run, cleaned);
+    await recordInterruptions(run);
     await copyReport(run);
     await condition(allHandlersFinished);
     const result = close(run, ending);
@@ -110,6 +116,16 @@ async function approveAndAct(
     delete run.state.pastPointOfNoReturn;
     return await evaluate(recovery, run);
   }
+}
+
+/** A workflow cannot notice that no worker was running, so the report gets those times from the history. */
+async function recordInterruptions({ state }: Run): Promise<void> {
+  if (!isSince050() || !mayHaveMadeChanges(state)) return;
+  const { workflowId, runId } = workflowInfo();
+  const found = await runHistory.readInterruptions
+    .executeWithOptions(labelled('Complete the report'), [{ workflowId, runId }])
+    .catch(() => []);
+  if (found.length > 0) state.interruptions = found;
 }
 
 function close(run: Run, ending: Ending): RecoveryResult {

@@ -26,6 +26,7 @@ import type { SearchAttributeName } from '../../domain/search-attributes.ts';
 import { countPhase, type EnteredPhase } from '../temporal/metrics.ts';
 import { randomnessSeed } from '../temporal/seed.ts';
 import { noVerifications, type Verifications } from './handlers/verify-signature.ts';
+import { storeProgress } from './store-progress.ts';
 
 /** One run of a runbook: the user-visible `state`, plus workflow-internal fields. */
 export interface Run {
@@ -34,6 +35,8 @@ export interface Run {
   /** Identifies this run on the node. Path-safe and stable across resets, so that backups can be found again. */
   runId: string;
   policy: Policy;
+  /** The hashes of the worker's node scripts, at the last observation. */
+  scripts?: Record<string, string>;
   /** Set when a user or a cancel request stops the run. Takes effect before the next step. */
   stop?: Stop;
   /** Set when a step's final preflight check finds that the plan must no longer be executed. */
@@ -65,6 +68,10 @@ export interface Run {
   /** The randomness seed at the last check. A different seed indicates a reset. */
   seed: string;
   attributes: Partial<Record<SearchAttributeName, string>>;
+  /** When the last activity ended, by its worker's clock, if recoveries were not paused then. */
+  notPausedAt?: number;
+  /** The progress in the memo, as JSON. */
+  storedProgress?: string;
   /** Set when a signal reports that the fault may have cleared while the run is waiting for approval. */
   recheckNow?: boolean;
   /** The current phase and its start time, for metrics. */
@@ -194,9 +201,10 @@ export function showPlan(run: Run, proposal: Proceed): void {
   logEvent(run, `Plan ${digest.slice(0, 12)}: ${because}`);
 }
 
-/** Updates the run's details page and its search attributes in the Web UI. */
+/** Updates the run's details page, its memo and its search attributes in the Web UI. */
 export function publish(run: Run): void {
   setCurrentDetails(renderSafely(() => renderDetails(run.state)));
+  storeProgress(run);
   const wanted = attributesOf(run.state);
   const changed = (Object.keys(wanted) as SearchAttributeName[]).filter(
     (name) => run.attributes[name] !== wanted[name],

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { oneOf, someOf } from '../../domain/approvals/input-pattern.ts';
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
@@ -25,15 +24,16 @@ import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { revisionChanges } from '../steps/etcd-operator.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
+import { patchedBefore050 } from '../temporal/patches.ts';
 import { startDetached } from '../temporal/start-detached.ts';
 import { addMembersInTurn, joinThroughOperator, withRetries } from './join.ts';
-import { createQuorumObserver } from './observe.ts';
+import { observeQuorum } from './observe.ts';
 
 /** Restores a lost etcd quorum with the method that loses the least data. Requires two approvals by default. */
 export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult> {
   return runRunbook(input, {
     runbook: etcdQuorumRestore,
-    observe: createQuorumObserver(),
+    observe: observeQuorum,
     // Longer than any wait that the inventory can configure for the decision.
     pace: () => ({ everyMs: 20_000, atMostMs: 2 * 3_600_000 }),
     procedure: restoreQuorum,
@@ -170,7 +170,8 @@ async function startOldMemberGuard({ cluster, pins }: QuorumActivityInput): Prom
 /** The run removes the file, because the command that sent it exits long before an approval or an expiry. */
 async function discardStagedSnapshot(run: Run, ending: Ending): Promise<Ending> {
   const { cluster, node, staged } = run.request;
-  if (!staged || staged.expected || node === undefined || !patched('discard-staged-snapshot')) return ending;
+  if (!staged || staged.expected || node === undefined || !patchedBefore050('discard-staged-snapshot'))
+    return ending;
   try {
     await clusterActivities(cluster).change.discardStagedSnapshot.executeWithOptions(
       // An unreachable master must not hold up the next recovery.

@@ -1,4 +1,3 @@
-import { type ActivityOptions, workflowInfo } from '@temporalio/workflow';
 import { assess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
 import type { MemberStateName } from '../../domain/cluster/etcd/assessment/member-state.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
@@ -9,9 +8,9 @@ import type { Verdict } from '../../domain/run/verdict.ts';
 import type { EtcdDecision } from '../../domain/runbooks/etcd-recovery/decide.ts';
 import { etcdRecovery } from '../../domain/runbooks/etcd-recovery/runbook.ts';
 import type { Pace } from '../engine/definition.ts';
-import type { StepContext } from '../engine/procedure.ts';
-import { now, reportApiRoute, type Run, setPolicy } from '../engine/run.ts';
-import { clusterActivities, decisionOf, labelled } from '../temporal/activities.ts';
+import { type Observer, readSettings } from '../engine/observe/observer.ts';
+import type { ActivityCalls, StepContext } from '../engine/procedure.ts';
+import { now, reportApiRoute } from '../engine/run.ts';
 
 /** State from earlier observations that later observations and steps need. */
 export interface Memory {
@@ -19,7 +18,6 @@ export interface Memory {
   sighting?: Sighting;
   /** The operator's latest revision at the last observation before the first action. */
   revision?: number;
-  scripts?: Record<string, string>;
   policy?: EtcdPolicy;
   /** The reason of the latest `wait` verdict. */
   waitsFor?: string;
@@ -27,52 +25,62 @@ export interface Memory {
 
 /** A fault counts only if consecutive observations show it. An observation without the fault resets the timer. */
 export async function observeEtcd(
-  run: Run,
-  memory: Memory,
-  label: ActivityOptions,
+  reads: ActivityCalls,
+  { cluster, memory, note }: { cluster: string; memory: Memory; note: string },
 ): Promise<EtcdObservation> {
-  const before = memory.sighting;
-  const { cluster } = run.request;
-  const input = { cluster, ...ifDefined({ before }) };
-  const observation = await clusterActivities(cluster).observe.observeEtcd.executeWithOptions(label, [input]);
-  reportApiRoute(run, observation.api);
+  const observation = await reads.observeEtcd(
+    { cluster, ...ifDefined({ before: memory.sighting }) },
+    { note },
+  );
   const sighting = sightingOf(observation);
   if (sighting === undefined) delete memory.sighting;
   else memory.sighting = sighting;
   return observation;
 }
 
+export async function observeInStep(
+  { run, reads }: StepContext,
+  memory: Memory,
+  note: string,
+): Promise<EtcdObservation> {
+  const observation = await observeEtcd(reads, { cluster: run.request.cluster, memory, note });
+  reportApiRoute(run, observation.api);
+  return observation;
+}
+
 export async function readMemberState(
-  { run, label }: StepContext,
+  step: StepContext,
   memory: Memory,
   node: string,
 ): Promise<MemberStateName> {
-  const { memberStates } = assess(
-    await observeEtcd(run, memory, labelled(`${label}: check the member first`)),
-  );
+  const { memberStates } = assess(await observeInStep(step, memory, 'check the member first'));
   return memberStates.find(({ master }) => master.name === node)?.state ?? 'unknown';
 }
 
-export function buildDecisionInput(run: Run, observation: EtcdObservation, memory: Memory): EtcdDecision {
-  const { request, runId } = run;
-  const { scripts = {}, policy = defaultEtcdPolicy } = memory;
-  // This identifies the run in the same form as an override's owner, so that the run's own override does not block it.
-  const owner = { workflow: workflowInfo().workflowId, run: workflowInfo().runId };
-  return { observation, request, policy, runId, scripts, owner, now: now() };
+/** With `owner`, the run's own override does not block it. */
+export function buildDecisionInput(
+  observer: Observer,
+  observation: EtcdObservation,
+  { policy = defaultEtcdPolicy }: Memory,
+  scripts: Record<string, string> = {},
+): EtcdDecision {
+  const { request, runId, owner } = observer;
+  return { observation, request, policy, runId, scripts, owner, now: observer.now() };
 }
 
-export async function observeAndDecide(run: Run, memory: Memory): Promise<Verdict> {
-  const { cluster } = run.request;
-  const reading = labelled('Read the policy');
-  const [{ policy, etcd, scripts }, observation] = await Promise.all([
-    clusterActivities(cluster).observe.readPolicy.executeWithOptions(reading, [{ cluster }]),
-    observeEtcd(run, memory, labelled(`Observe etcd on ${cluster}`)),
+export async function observeAndDecide(observer: Observer, memory: Memory): Promise<Verdict> {
+  const { cluster } = observer.request;
+  const [settings, observation] = await Promise.all([
+    readSettings(observer),
+    observeEtcd(observer.reads, { cluster, memory, note: `Observe etcd on ${cluster}` }),
   ]);
-  setPolicy(run, policy);
-  Object.assign(memory, { scripts, policy: etcd });
+  observer.record(settings, observation.api);
+  memory.policy = settings.etcd;
   if (observation.operator.known) memory.revision = observation.operator.value.latestAvailableRevision;
-  const input = buildDecisionInput(run, observation, memory);
-  const verdict = await decisionOf(etcdRecovery, labelled('Decide'), input);
+  const verdict = await observer.decide(
+    etcdRecovery,
+    buildDecisionInput(observer, observation, memory, settings.scripts),
+  );
   if (verdict.kind === 'wait') memory.waitsFor = verdict.reason;
   return verdict;
 }

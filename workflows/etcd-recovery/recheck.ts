@@ -5,11 +5,12 @@ import { etcdRecovery } from '../../domain/runbooks/etcd-recovery/runbook.ts';
 import { ensureFreshObservation, retryPreflight } from '../engine/execute/fresh-observation.ts';
 import { holdWhilePaused } from '../engine/execute/hold.ts';
 import { postpone, requireApproval } from '../engine/execute/point-of-no-return.ts';
+import { observerOf } from '../engine/observe/observe-run.ts';
 import { type StepContext, stepFailure } from '../engine/procedure.ts';
 import { logEvent, type Run } from '../engine/run.ts';
 import { decisionOf, decisions, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/background-task.ts';
-import { buildDecisionInput, type Memory, observeEtcd } from './observe.ts';
+import { buildDecisionInput, type Memory, observeInStep } from './observe.ts';
 
 interface Recheck {
   plan: EtcdPlan;
@@ -43,16 +44,15 @@ async function checkUntilPassed(step: StepContext, recheck: Recheck): Promise<nu
 }
 
 async function runPreflight(
-  { run, label }: StepContext,
+  step: StepContext,
   { plan, memory, touches }: Recheck,
 ): Promise<{ began: number; observation: EtcdObservation; because?: string }> {
+  const { run, label } = step;
   const began = Date.now();
-  const seen = await unlessAborted(run, () =>
-    observeEtcd(run, memory, labelled(`${label}: recheck all members`)),
-  );
+  const seen = await unlessAborted(run, () => observeInStep(step, memory, 'recheck all members'));
   if (!seen) throw postpone('stopped immediately before the action', 'notStarted');
   const observation = seen.value;
-  const decision = buildDecisionInput(run, observation, memory);
+  const decision = buildDecisionInput(observerOf(run), observation, memory, run.scripts);
   const answer = await decisions.objectToMemberChange.executeWithOptions(
     labelled(`${label}: run preflight checks`),
     [{ observation, plan, decision, touches }],
@@ -66,7 +66,7 @@ async function withdrawOrBlock(
   observation: EtcdObservation,
   because: string,
 ): Promise<never> {
-  const input = buildDecisionInput(run, observation, memory);
+  const input = buildDecisionInput(observerOf(run), observation, memory, run.scripts);
   const verdict = await decisionOf(etcdRecovery, labelled('Re-evaluate the plan'), input);
   if (verdict.kind !== 'refuse' || run.state.pastPointOfNoReturn)
     throw stepFailure(`not changing the etcd member on ${plan.target} now: ${because}`);

@@ -32,7 +32,8 @@ export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
   const memory: Memory = {};
   return runRunbook(input, {
     runbook: etcdRecovery,
-    observe: (run) => observeAndDecide(run, memory),
+    observe: observeAndDecide,
+    memory,
     pace: () => paceOf(memory),
     procedure: (plan) => recoverMember(plan, memory),
   });

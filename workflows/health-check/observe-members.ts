@@ -1,4 +1,4 @@
-import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
+import { isCancellation, workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { canAssess, sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
@@ -9,6 +9,7 @@ import { hasMemberProblem, unreachableIn } from '../../domain/diagnosis/findings
 import { ifDefined } from '../../domain/if-defined.ts';
 import type { HealthCheckResult } from '../messages.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
+import { patchedBefore050 } from '../temporal/patches.ts';
 
 /**
  * Inspects the etcd members, their files and the operator. This takes several seconds, so it runs only if the first
@@ -20,7 +21,7 @@ export async function observeMembers(
 ): Promise<EtcdObservation | undefined> {
   if (leftMs <= 0 || !hasMemberProblem(observation)) return undefined;
   const { cluster, api, masters } = observation;
-  if (!api.known && !masters.some(isReached) && patched('second-look-if-reached')) return undefined;
+  if (!api.known && !masters.some(isReached) && patchedBefore050('second-look-if-reached')) return undefined;
   const before = previousSighting(cluster);
   const input = {
     cluster,

@@ -7,6 +7,7 @@ import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../dom
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Choice } from '../../domain/runbooks/choose-runbook.ts';
 import { observeDetails } from '../engine/observe/observe-masters.ts';
+import { readsOf } from '../engine/observe/observe-run.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
 import { decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
 import { startDetached } from '../temporal/start-detached.ts';
@@ -58,7 +59,7 @@ async function reasonNotToPropose(
   const read = await readPolicyOf(cluster, { scheduleToCloseTimeout: '60s' });
   const { policy, scripts } = read;
   const now = new Date().toISOString();
-  const details = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
+  const details = await observeDetails(readsOf(cluster), runbook, request, { scheduleToCloseTimeout: '60s' });
   const baseInput = { observation, ...details, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...ifDefined({ etcd }), etcdPolicy: read.etcd, leaseWatched };
   const input = runbook.proposal?.healthCheckInput?.(baseInput, more) ?? baseInput;

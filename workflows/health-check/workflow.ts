@@ -5,8 +5,9 @@ import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
 import { pausedBy } from '../../domain/approvals/pause.ts';
 import { endedByTimeout, notInspected, type ObservationCost } from '../../domain/cluster/cost.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
+import { known, type Reading, unknown, valueOf } from '../../domain/cluster/reading.ts';
 import type { OpenWork } from '../../domain/diagnosis/definition.ts';
+import { duringRun } from '../../domain/diagnosis/during-run.ts';
 import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { resultOf } from '../../domain/diagnosis/result.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
@@ -86,6 +87,9 @@ async function check(
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
   if (Date.now() >= deadlineMs) result.cost = { ...result.cost, ...endedByTimeout };
+  const { open: run } = valueOf(history) ?? {};
+  if (run?.isChanging)
+    Object.assign(result, { duringRun: run.runbook, findings: duringRun(result.findings, cluster) });
   return Object.assign(result, await tryPropose(observations, findings, history, request));
 }
 

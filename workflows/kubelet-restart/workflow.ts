@@ -1,32 +1,40 @@
 import { anyValue } from '../../domain/approvals/input-pattern.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
 import { runRefOf } from '../../domain/run/activities.ts';
-import type { RecoveryRequest } from '../../domain/run/run.ts';
+import type { Verdict } from '../../domain/run/verdict.ts';
 import { type Hangs, hangsIn } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import type { KubeletRestartPlan } from '../../domain/runbooks/kubelet-restart/parameters.ts';
 import { kubeletRestart } from '../../domain/runbooks/kubelet-restart/runbook.ts';
 import type { KubeletRestartStepId } from '../../domain/runbooks/kubelet-restart/steps.ts';
 import { observeDetails, observeMasters } from '../engine/observe/observe-masters.ts';
+import type { Observer } from '../engine/observe/observer.ts';
 import { type Procedure, type StepContext, type StepOptions, waitsUpTo } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 
 /** Restarts a kubelet or container runtime that is stopped or hung, after saving its diagnostics. */
 export function KubeletRestart(input: RecoveryInput): Promise<RecoveryResult> {
-  // Detecting a hang takes two probes, ten seconds apart. The result is kept, so that later observations need only one
-  // probe to confirm it.
-  let hangs: Hangs = {};
-  const examine = async ({ cluster, node }: RecoveryRequest) => {
-    const earlier = { cluster, ...ifDefined({ node }), hangs };
-    const details = await observeDetails(kubeletRestart, earlier);
-    hangs = hangsIn(details.closer);
-    return details;
-  };
+  const memory: Memory = {};
   return runRunbook(input, {
     runbook: kubeletRestart,
-    observe: observeMasters(kubeletRestart, examine),
-    procedure: (plan) => restartKubelet(plan, () => hangs[plan.target]),
+    observe: examineNodes,
+    memory,
+    procedure: (plan) => restartKubelet(plan, () => memory.hangs?.[plan.target]),
   });
+}
+
+interface Memory {
+  /** Detecting a hang takes two probes, ten seconds apart. With this, later observations need only one to confirm it. */
+  hangs?: Hangs;
+}
+
+export function examineNodes(observer: Observer, memory: Memory): Promise<Verdict> {
+  return observeMasters(kubeletRestart, async ({ reads, request: { cluster, node } }) => {
+    const earlier = { cluster, ...ifDefined({ node }), hangs: memory.hangs ?? {} };
+    const details = await observeDetails(reads, kubeletRestart, earlier);
+    memory.hangs = hangsIn(details.closer);
+    return details;
+  })(observer);
 }
 
 /** Stopping a service that ignores signals and starting it again can take minutes. */

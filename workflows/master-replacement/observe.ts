@@ -5,31 +5,29 @@ import type { ReplacementPlan } from '../../domain/runbooks/master-replacement/p
 import { masterReplacement } from '../../domain/runbooks/master-replacement/runbook.ts';
 import { ensureFreshObservation, retryPreflight } from '../engine/execute/fresh-observation.ts';
 import { holdWhilePaused } from '../engine/execute/hold.ts';
+import { observerOf } from '../engine/observe/observe-run.ts';
+import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import { stepFailure, type StepOptions } from '../engine/procedure.ts';
-import { now, reportApiRoute, type Run, setPolicy } from '../engine/run.ts';
-import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../temporal/activities.ts';
+import { now, type Run } from '../engine/run.ts';
 
-export async function observe(run: Run): Promise<Verdict> {
-  const { request, runId } = run;
+export async function observeReplacement(observer: Observer): Promise<Verdict> {
+  const { request, runId, reads } = observer;
   const { cluster } = request;
-  // The new machine may have to pull images.
-  const options = {
-    ...labelled(`Inspect ${cluster} and the new machine`),
-    startToCloseTimeout: '8m',
-  } as const;
-  const [{ policy, scripts }, observation] = await Promise.all([
-    readPolicyOf(cluster),
-    clusterActivities(cluster).observe.inspectReplacement.executeWithOptions(options, [request]),
+  // The machine may have to pull images.
+  const options = { note: `Inspect ${cluster} and the new machine`, startToCloseTimeout: '8m' } as const;
+  const [settings, observation] = await Promise.all([
+    readSettings(observer),
+    reads.inspectReplacement(request, options),
   ]);
-  setPolicy(run, policy);
-  reportApiRoute(run, observation.api);
-  return await decisionOf(masterReplacement, labelled('Decide'), {
+  observer.record(settings, observation.api);
+  const { policy, scripts } = settings;
+  return await observer.decide(masterReplacement, {
     observation,
     request,
     policy,
     runId,
     scripts,
-    now: now(),
+    now: observer.now(),
   });
 }
 
@@ -37,7 +35,7 @@ export async function observe(run: Run): Promise<Verdict> {
 export function recheck(run: Run, plan: ReplacementPlan): Promise<void> {
   const check = async (): Promise<{ began: number; because?: string }> => {
     const began = Date.now();
-    const verdict = await observe(run);
+    const verdict = await observeReplacement(observerOf(run));
     if (verdict.kind !== 'proceed') return { began, because: verdict.because };
     const isSame = isSameReplacement(plan.pins, planOf<ReplacementPlan>(plan.runbook, verdict.plan).pins);
     return {

@@ -5,12 +5,16 @@ import type { Procedure } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { joinMachine } from './kubeadm.ts';
-import { observe } from './observe.ts';
+import { observeReplacement } from './observe.ts';
 import { awaitNewMachine } from './openshift.ts';
 
 /** Replaces a master that is gone for good. */
 export function MasterReplacement(input: RecoveryInput): Promise<RecoveryResult> {
-  return runRunbook(input, { runbook: masterReplacement, observe, procedure: replaceMaster });
+  return runRunbook(input, {
+    runbook: masterReplacement,
+    observe: observeReplacement,
+    procedure: replaceMaster,
+  });
 }
 
 const procedureOn = perPlatform<(plan: never) => Procedure>({

@@ -1,7 +1,6 @@
 import {
   ActivityCancellationType,
   type ActivityOptions,
-  patched,
   proxyActivities,
   proxyLocalActivities,
   sleep,
@@ -18,6 +17,7 @@ import { isCustom } from '../../domain/run/scripted/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 import { describeFailure } from './failures.ts';
+import { patchedBefore050 } from './patches.ts';
 
 export const nonRetryableErrorTypes = Object.entries(activityErrorTypes)
   .filter(([, { retryable }]) => !retryable)
@@ -123,7 +123,7 @@ const localActivities = proxyLocalActivities<Pick<Activities, 'readBrake'>>(read
  * using a regular activity.
  */
 export function readPauseOf(workflowId: string): Promise<PauseReading> {
-  const reads = patched('brake-read-beside-the-run') ? localActivities : runHistory;
+  const reads = patchedBefore050('brake-read-beside-the-run') ? localActivities : runHistory;
   return reads.readBrake.executeWithOptions(labelled('Check whether recoveries are paused'), [
     { workflowId },
   ]);

@@ -7,6 +7,7 @@ import { nodeRunId, recoveryWorkflowId } from '../../../domain/run/run.ts';
 import { readTerminated } from '../../../lib/terminated-run.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from './executions.ts';
 import { reportCheck, reportNotice } from './incident.ts';
+import { readInterruptions } from './interruptions.ts';
 import { awaitBrake, readBrake } from './pause.ts';
 import { readRequestedCheck, recoveryHistory } from './recovery-history.ts';
 import { awaitRunOver } from './run-over.ts';
@@ -21,6 +22,7 @@ export const runHistoryActivities = {
   advanceIncident: async (input: AdvanceIncidentInput) => advanceIncident(input),
   readRequestedCheck,
   readRunEnd,
+  readInterruptions,
 };
 
 /**

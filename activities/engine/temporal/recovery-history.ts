@@ -1,14 +1,15 @@
 import { getClient } from '@temporalio/activity';
-import type { WorkflowClient, WorkflowExecutionInfo } from '@temporalio/client';
+import type { WorkflowClient, WorkflowExecutionDescription, WorkflowExecutionInfo } from '@temporalio/client';
 import type { CheckedFindings } from '../../../domain/diagnosis/since.ts';
 import { asProposal, type ClosedRecovery } from '../../../domain/run/policy/damping.ts';
+import { type ProgressMemo, progressMemo } from '../../../domain/run/progress.ts';
 import type { Outcome, RunState } from '../../../domain/run/run.ts';
 import { digestOf } from '../../../lib/digest.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 export interface RecoveryHistory {
   /** The recovery in progress. `runId` is its ID on the nodes. */
-  open?: { runbook: string; runId: string; startedAt: string };
+  open?: { runbook: string; runId: string; startedAt: string; isChanging?: true };
   /** Up to ten finished recoveries, newest first. Each plan digest is computed with `proposalRunId` as the run. */
   closed: ClosedRecovery[];
   leaseWatched: boolean;
@@ -36,8 +37,16 @@ export async function recoveryHistory({
     runbook: newest.type,
     runId: nodeRunIdOf(newest),
     startedAt: newest.startTime.toISOString(),
+    ...(hasBegunChanges(newest) && { isChanging: true as const }),
   };
   return { open, closed, leaseWatched };
+}
+
+/** Runs that 0.4.0 or older started store no progress, and only their phase tells. */
+function hasBegunChanges({ memo, searchAttributes }: WorkflowExecutionDescription): boolean {
+  const { steps } = (memo?.[progressMemo.data] as ProgressMemo | undefined)?.progress ?? {};
+  if (steps) return steps.some(({ startedAt }) => startedAt !== undefined);
+  return ['acting', 'blocked', 'verifying'].includes(String(searchAttributes['RunbookPhase']?.[0]));
 }
 
 type Run = Pick<WorkflowExecutionInfo, 'workflowId' | 'runId' | 'type' | 'status' | 'startTime'> & {

@@ -1,6 +1,11 @@
 import { basename } from 'node:path';
 import { hasTimedOut, wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes/causes.ts';
+import {
+  adviceDuringRun,
+  describeDuringRun,
+  mayBeCausedByRun,
+} from '../../../domain/diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
@@ -14,12 +19,10 @@ import { formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderChanges } from './render-changes.ts';
 import { renderDifferences } from './render-differences.ts';
+import { renderErrors } from './render-errors.ts';
 
 /** For a must-gather, `cluster` is the path. */
 type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
-
-/** The maximum length of an error, which is about five lines of output. */
-const ERROR_LENGTH = 330;
 
 /** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
 export function renderHealth(diagnosis: DisplayedResult, view: View): string {
@@ -31,6 +34,7 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
   const others = faults.filter((fault) => fault !== first);
   const blocks = [
     renderHeadline(result, first, view.style),
+    result.duringRun ? view.style.yellow(wrap(describeDuringRun(result.duringRun))) : '',
     first ? renderCause(first, result, view.style) : '',
     ...renderChangesAndFix(result, first, view),
     renderOthers(result, others, view),
@@ -129,6 +133,7 @@ export function primaryFault({ findings }: HealthCheckResult, faults: Finding[])
 function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }: View): string {
   const { cluster, recovery, notProposed = '' } = result;
   const { remedy } = first;
+  if (result.duringRun && mayBeCausedByRun(first)) return labeled('Next', adviceDuringRun(cluster), style);
   return joinNonEmpty([
     'page' in remedy
       ? labeled('Fix', `${first.fix ?? 'Manual repair required.'} For instructions, run:`, style, [
@@ -169,14 +174,18 @@ function renderOthers(result: DisplayedResult, others: Finding[], { style, isRep
   const byCommand = Map.groupBy(others, (finding) =>
     'page' in finding.remedy ? explain(finding) : commandFor(result, finding),
   );
+  const hidesCommand = (findings: Finding[]) =>
+    result.duringRun
+      ? findings.some(mayBeCausedByRun)
+      : isRepairNext && findings.some(({ remedy }) => 'runbook' in remedy);
   return [...byCommand]
     .map(([command, findings]) =>
       joinNonEmpty([
         labeled(
           'Also',
-          `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`,
+          `${joinAsSentence(headlinesOf(findings), '; ')}${result.duringRun ? '' : runbooksFor(findings)}`,
           style,
-          isRepairNext && findings.some(({ remedy }) => 'runbook' in remedy) ? [] : [command],
+          hidesCommand(findings) ? [] : [command],
         ),
         renderErrors(findings[0], 1, style),
       ]),
@@ -246,32 +255,6 @@ function renderChecks({ checks = [], verdict }: HealthCheckResult, { style, wide
 
 function namesOf(checks: Check[]): string {
   return checks.map(({ name }) => name).join(', ');
-}
-
-/** Masters often log the same error, so errors that end alike are shown once. */
-export function distinctErrors(finding: Finding | undefined): string[] {
-  const distinct = Map.groupBy(finding?.errors ?? [], ({ fact }) => fact.replaceAll(/\d+/g, '').slice(-40));
-  return [...distinct.values()].map(([error]) => error!.fact);
-}
-
-function renderErrors(finding: Finding | undefined, count: number, style: Style): string {
-  return distinctErrors(finding)
-    .slice(0, count)
-    .map((error) => labeled('Error', shortened(error), style))
-    .join('\n');
-}
-
-/**
- * Shortens an error to fit the screen. Paths and IDs are shortened first, because a word that is longer than
- * a line cannot be wrapped. If the error is still too long, its trailing key="value" fields are removed, and
- * then its middle.
- */
-function shortened(error: string): string {
-  const whole = error.replaceAll(/\S{70,}/g, (word) => cutMiddle(word, 68));
-  const text = whole.length <= ERROR_LENGTH ? whole : whole.replace(/( \w+="[^"]*")+$/, '');
-  if (text.length <= ERROR_LENGTH) return text;
-  const [head, tail] = [text.slice(0, ERROR_LENGTH / 2), text.slice(-ERROR_LENGTH / 2)];
-  return `${head.replace(/ \S*$/, '')} … ${tail.replace(/^\S* /, '')}`;
 }
 
 function renderEvidence({ at, cost, findings }: HealthCheckResult, { now, style }: View): string {

@@ -1,4 +1,5 @@
 import { labelOf } from '../../../domain/pages/labels.ts';
+import { recoveriesLink } from '../../../domain/pages/run-link.ts';
 import { shortRunId } from '../../../domain/run/outcome/archived-report.ts';
 import { runbooks } from '../../../domain/runbooks/index.ts';
 import { formatDuration } from '../../../domain/text.ts';
@@ -34,11 +35,21 @@ export async function showRuns(context: Context, filter: RunFilter): Promise<voi
     text: () => joinNonEmpty([list, renderNoWorker(workers, view.style)], '\n\n'),
   });
   if (more) printNote(context, `\nThere are more than ${limit}. Use --limit to see them.`);
-  if (runs.length > 0)
-    printNote(
-      context,
-      `${more ? '' : '\n'}For a report: \`cpr report ${cluster ?? '<cluster>'} --run <run>\``,
-    );
+  if (runs.length > 0) noteNextSteps(context, gateway, cluster, more);
+}
+
+function noteNextSteps(
+  context: Context,
+  { place }: Gateway,
+  cluster: string | undefined,
+  isAfterNote: boolean,
+): void {
+  printNote(
+    context,
+    `${isAfterNote ? '' : '\n'}For a report: \`cpr report ${cluster ?? '<cluster>'} --run <run>\``,
+  );
+  const { webUi, namespace } = place;
+  if (webUi !== undefined) printNote(context, `In the Web UI:\n  ${recoveriesLink({ webUi, namespace })}`);
 }
 
 /** This command does not use a worker, so it recognizes a custom runbook only if that runbook has runs. */

@@ -1,4 +1,5 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, MissingWorkers, RunSummary } from '../../gateway.ts';
@@ -11,6 +12,8 @@ export interface ClusterStatus {
   /** The latest recovery. */
   run?: RunSummary;
   state?: RunState;
+  /** Instead of `state`, if no worker responds. */
+  storedState?: RunState;
   /** The latest health check that has a result, or the recovery's final check if that is newer. */
   look?: HealthCheckResult;
   schedule?: ClusterChecks['schedule'];
@@ -26,15 +29,16 @@ export async function readLatestCheck(gateway: Gateway, cluster: string): Promis
   return { ...(lastCheck && { look: lastCheck }), ...(checks?.schedule && { schedule: checks.schedule }) };
 }
 
-/** Without a worker, an open run has no state, and asking for it would only wait for the timeout. */
+/** Without a worker, asking an open run for its state would only wait for the timeout. */
 export async function readRun(
   gateway: Gateway,
   run: RunSummary | undefined,
   { workflows }: MissingWorkers,
-): Promise<Pick<ClusterStatus, 'run' | 'state'>> {
+): Promise<Pick<ClusterStatus, 'run' | 'state' | 'storedState'>> {
   if (!run) return {};
-  if (workflows && run.status === 'RUNNING') return { run };
+  const isOpen = run.status === 'RUNNING';
   // A busy worker can miss the deadline too, so a failure does not set `noWorker`.
-  const state = await stateOf(gateway, run).catch(() => undefined);
-  return { run, ...(state && { state }) };
+  const state = workflows && isOpen ? undefined : await stateOf(gateway, run).catch(() => undefined);
+  const storedState = isOpen && !state ? await gateway.storedState(run).catch(() => undefined) : undefined;
+  return { run, ...ifDefined({ state, storedState }) };
 }

@@ -5,6 +5,8 @@ import { apiOutageOf, rankOfOutage } from '../../../domain/diagnosis/outage.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
+import type { OutcomeStatus } from '../../../domain/run/run.ts';
+import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterStatus } from './cluster.ts';
 
@@ -126,9 +128,20 @@ function wasUnhealthy({ look }: ClusterStatus): boolean {
   return look !== undefined && severityOf(look) !== 'healthy';
 }
 
-/** Whether the run is waiting for approval or for a decision about a failed step. */
-export function needsPerson({ state }: ClusterStatus): boolean {
-  return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined;
+/** Whether the run is waiting for approval or for a decision about a failed step, or has left a critical fault. */
+export function needsPerson(status: ClusterStatus): boolean {
+  const { state } = status;
+  return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined || isLeftBroken(status);
+}
+
+const withoutRepair: readonly OutcomeStatus[] = ['rejected', 'expired', 'aborted', 'refused', 'terminated'];
+
+/** The last run ended without a repair, and no check has found the cluster working since. */
+export function isLeftBroken({ state, look }: ClusterStatus): boolean {
+  const { status, reason } = state?.outcome ?? {};
+  if (!status || !withoutRepair.includes(status) || !look || wasNotInspected(look)) return false;
+  const foundNoFault = reason !== undefined && reason === runbookNamed(state!.runbook)?.healthyRefusal;
+  return severityOf(look) === 'critical' && !(foundNoFault && look.at < state!.startedAt);
 }
 
 /**

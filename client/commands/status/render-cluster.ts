@@ -1,28 +1,32 @@
 import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
+import { describeDuringRun } from '../../../domain/diagnosis/during-run.ts';
 import { formatDuration } from '../../../domain/text.ts';
+import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { describeBackups } from '../../render/backups.ts';
 import { renderFigures, renderGrid } from '../../render/overview.ts';
 import { joinNonEmpty, labeled, wrap } from '../../render/text.ts';
 import { formatAge, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { isUnattended, predatesOpenRun, startOfFault, type StatusRow } from './health.ts';
+import { isLeftBroken, isUnattended, predatesOpenRun, startOfFault, type StatusRow } from './health.ts';
 
 /** A cluster's latest health check. If a recovery is open, the caller shows the fault and the next step with it. */
 export function renderCluster(row: StatusRow, view: View): string {
   const { look, run, state } = row;
   if (run && (!look || predatesOpenRun(row))) return '';
   const { now, style } = view;
-  const details = run?.status === 'RUNNING' && state ? [] : detailsOf(row, now);
+  const details = run?.status === 'RUNNING' && (state ?? row.storedState) ? [] : detailsOf(row, now);
   const lines = [
-    ...(look
-      ? [...renderFigures(look, view), labeled('Checked', `${formatAge(look.at, now)} ago.`, style)]
-      : []),
+    ...(look ? [...renderFigures(look, view), labeled('Checked', describeCheck(look, now), style)] : []),
     ...details.map(([label, text = '']) => labeled(label, withLocalTimes(text, now), style)),
   ];
   return joinNonEmpty(
     [style.bold(titleOf(row, now)), look ? renderGrid(look, view) : '', joinNonEmpty(lines)],
     '\n\n',
   );
+}
+
+function describeCheck({ at, duringRun }: HealthCheckResult, now: number): string {
+  return `${formatAge(at, now)} ago. ${duringRun === undefined ? '' : describeDuringRun(duringRun)}`.trim();
 }
 
 function titleOf(row: StatusRow, now: number): string {
@@ -48,7 +52,8 @@ function detailsOf(row: StatusRow, now: number): Detail[] {
     ['Recovery', notProposed ? `None proposed: ${notProposed}` : noRecovery],
     [
       'Next',
-      health === 'healthy' || isUnattended(row)
+      // After a run that left the fault, its outcome has the next step.
+      health === 'healthy' || isUnattended(row) || isLeftBroken(row)
         ? ''
         : `Run \`cpr diagnose ${cluster}\` to check the cluster now.`,
     ],

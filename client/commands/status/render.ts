@@ -1,6 +1,7 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { severityOf } from '../../../domain/diagnosis/since.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
+import { currentStepOf } from '../../../domain/pages/progress-text.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import type { RunSummary } from '../../gateway.ts';
@@ -10,7 +11,7 @@ import { currentActivity } from '../../render/run/run.ts';
 import { joinNonEmpty, PAGE_WIDTH, plural, WIDE, wrap, wrapKeepingCode } from '../../render/text.ts';
 import { formatAge, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { needsPerson, problemOf, startOfFault, type StatusRow, worstFirst } from './health.ts';
+import { isLeftBroken, needsPerson, problemOf, startOfFault, type StatusRow, worstFirst } from './health.ts';
 
 const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
 
@@ -88,8 +89,9 @@ function whyNoRecovery({
   return `no runbook applies. \`cpr diagnose ${cluster}\` shows what to do.`;
 }
 
-function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, view: View): string[] {
-  const details = [run ? describeRun(cluster, run, state, view) : '', pausedBy(brake)];
+function detailsOf(row: StatusRow, view: View): string[] {
+  const { cluster, run, brake, schedule, look } = row;
+  const details = [run ? describeRun(row, run, view) : '', pausedBy(brake)];
   if (look?.backups?.newest !== undefined) details.push(describeBackups(look.backups, view.now));
   if (schedule?.paused) details.push(`Health checks paused: ${schedule.note}`);
   const why = view.wide && look && whyNoRecovery(look);
@@ -111,16 +113,22 @@ export function pausedBy(pauseReading: PauseReading): string {
   }
 }
 
-function describeRun(cluster: string, run: RunSummary, state: RunState | undefined, view: View): string {
+function describeRun(row: StatusRow, run: RunSummary, view: View): string {
+  const { cluster, storedState, state = storedState } = row;
   const isOpen = run.status === 'RUNNING';
-  if (!view.wide) return isOpen ? describeOpenRun(cluster, state, view) : '';
+  const action = isLeftBroken(row)
+    ? `Not repaired (${labelOf(state!.outcome!.status)}): \`cpr status ${cluster}\``
+    : '';
+  if (!view.wide) return isOpen ? describeOpenRun(cluster, state, view) : action;
   const from = state ? ` for ${state.node ?? cluster}, requested by ${state.requester}` : '';
-  const now = isOpen ? describeOpenRun(cluster, state, view) : describeClosedRun(run, state);
+  const now = isOpen ? describeOpenRun(cluster, state, view) : action || describeClosedRun(run, state);
   return `${now} (${run.runbook}${from}, ${formatRelative(run.startedAt, view.now)})`;
 }
 
 function describeOpenRun(cluster: string, state: RunState | undefined, view: View): string {
   if (!state) return 'Recovery open; no worker is responding';
+  if (state.storedAt !== undefined)
+    return `Stalled at ${currentStepOf(state) ?? 'the start'}; no worker is responding`;
   if (state.blocked) return `Step failed: \`cpr status ${cluster}\``;
   if (state.gate && state.phase === 'waiting-for-approval') {
     const until = view.wide ? ` until ${formatTime(state.gate.deadline, view.now)}` : '';

@@ -1,5 +1,7 @@
+import { messageOf } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { noWorkerData, renderNoWorker } from '../../render/no-worker.ts';
@@ -8,6 +10,7 @@ import { renderRun } from '../../render/run/run.ts';
 import { describeTarget } from '../../render/temporal-target.ts';
 import { joinNonEmpty } from '../../render/text.ts';
 import { recentFailures, renderUndelivered } from '../../render/undelivered.ts';
+import { currentState } from '../../runs/current-state.ts';
 import { noRecovery, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -15,7 +18,7 @@ import { isText, printNote, printResult, styleOf } from '../../terminal/output.t
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { type ClusterStatus, readLatestCheck } from './cluster.ts';
 import { readFleet } from './fleet.ts';
-import { byUrgency, rowOf } from './health.ts';
+import { byUrgency, isLeftBroken, rowOf } from './health.ts';
 import { renderCluster } from './render-cluster.ts';
 import { renderFleet } from './render.ts';
 
@@ -37,18 +40,27 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
     ...(workers.clusters.length > 0 && { noWorker: true }),
   };
   const backups = checked?.look?.backups?.newest === undefined ? undefined : checked.look.backups;
-  const print: Print = (data, blocks) =>
+  const print: Print = (data, blocks, options) =>
     printResult(context, {
       data: { ...data, backups, ...failed.data, ...noWorkerData(workers) },
-      text: () => joinNonEmpty([...blocks, failed.text, renderNoWorker(workers, styleOf(context))], '\n\n'),
+      text: () =>
+        joinNonEmpty(
+          [
+            ...blocks,
+            failed.text,
+            options?.namesMissingWorker ? '' : renderNoWorker(workers, styleOf(context)),
+          ],
+          '\n\n',
+        ),
     });
-  return run
-    ? statusWithRun(context, gateway, { ...status, run }, print)
-    : statusWithoutRun(context, gateway, status, print);
+  if (run && run.status !== 'FAILED') return await statusWithRun(context, gateway, { ...status, run }, print);
+  // A run fails only if its input is invalid, which says nothing about the cluster.
+  if (run) await gateway.result(run).catch((error: unknown) => printNote(context, `${messageOf(error)}\n`));
+  return await statusWithoutRun(context, gateway, status, print);
 }
 
 /** Prints a status, and adds the sections that are shown whether or not the cluster has a run. */
-type Print = (data: object, blocks: string[]) => Promise<void>;
+type Print = (data: object, blocks: string[], options?: { namesMissingWorker: boolean }) => Promise<void>;
 
 async function statusWithoutRun(
   context: Context,
@@ -76,12 +88,14 @@ async function statusWithRun(
   const { cluster, brake: pause, run } = status;
   const view = viewOf(context, gateway, run);
   const paused = renderPauseStatus(cluster, pause, view);
-  const state = await stateOf(gateway, run).catch((error: unknown) => {
-    // The check and the pause are known even if no worker can return the recovery's state.
-    const known = joinNonEmpty([renderCluster(rowOf(status, view.now), view), paused], '\n\n');
-    if (known !== '' && isText(context)) context.io.out(`${known}\n`);
-    throw error;
-  });
+  const state = await (run.status === 'RUNNING' ? currentState(gateway, run) : stateOf(gateway, run)).catch(
+    (error: unknown) => {
+      // The check and the pause are known even if no worker can return the recovery's state.
+      const known = joinNonEmpty([renderCluster(rowOf(status, view.now), view), paused], '\n\n');
+      if (known !== '' && isText(context)) context.io.out(`${known}\n`);
+      throw error;
+    },
+  );
   const row = rowOf({ ...status, state }, view.now);
   const { health, outage, look } = row;
   await print(
@@ -94,9 +108,14 @@ async function statusWithRun(
       ...(look && { health, outage, look }),
     },
     [renderCluster(row, view), renderRun(state, view), state.paused ? '' : paused],
+    { namesMissingWorker: state.storedAt !== undefined },
   );
-  // The outcome of a finished recovery does not affect the exit code.
-  if (state.outcome) return exitCodes.done;
+  if (state.storedAt !== undefined)
+    throw failure('NoWorker', {
+      what: `No worker is running ${run.workflowId}. It continues from here as soon as one starts.`,
+      next: 'Restart its service, or run `cpr worker`.',
+    });
+  if (state.outcome) return isLeftBroken(row) ? exitCodes.findings : exitCodes.done;
   // Check the pause itself, because the run detects a pause only before its next step.
   return pause.state === 'on' ? exitCodes.waiting : runExitCode(state);
 }

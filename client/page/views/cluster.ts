@@ -1,5 +1,7 @@
 import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
+import { describeDuringRun } from '../../../domain/diagnosis/during-run.ts';
 import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
+import { describeProgress } from '../../../domain/pages/progress-text.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
 import { formatDuration, sentenceCase } from '../../../domain/text.ts';
 import { labelOfRun } from '../../commands/runs/show-runs.ts';
@@ -36,6 +38,7 @@ export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: nu
     isIncomplete && incompleteNotice,
     pauseNotice(row),
     openRun(row),
+    look?.duringRun !== undefined && notice('during-run', 'warning', describeDuringRun(look.duringRun)),
     look && findingSections(look, row, now),
     look && overviewSection(look, now, { isOutdated: noWorker || health === 'unknown' }),
     (look !== undefined || !isIncomplete) && healthCheck(row, now),
@@ -56,7 +59,7 @@ function pauseNotice({ brake }: StatusRow): Content {
   );
 }
 
-function openRun({ run, state, noWorker }: StatusRow): Content {
+function openRun({ run, storedState, state = storedState, noWorker }: StatusRow): Content {
   if (run?.status !== 'RUNNING') return undefined;
   if (!state) {
     const next = noWorker ? '' : ' If this lasts, restart its service, or run `cpr worker`.';
@@ -75,7 +78,7 @@ function openRun({ run, state, noWorker }: StatusRow): Content {
     html`<div class="row">
       <div>
         <h2>${text}</h2>
-        <p>${run.runbook}</p>
+        <p>${run.runbook}. ${describeProgress(state)}</p>
       </div>
       <a id="open-run-link" class="button" href="${approvalLink('', run)}">${action}</a>
     </div>`,

@@ -131,6 +131,7 @@ function item(row: StatusRow, now: number): Html {
   const since = startOfFault(row);
   const quorum = health === 'unknown' ? undefined : look?.overview?.quorum;
   const notes = [
+    look?.duringRun !== undefined && html`<small>Seen during ${look.duringRun}</small>`,
     schedule?.paused === true && html`<small>Health checks are paused</small>`,
     brake.state !== 'off' && html`<small>Recoveries are paused</small>`,
   ];
@@ -150,7 +151,7 @@ function item(row: StatusRow, now: number): Html {
   </tr>`;
 }
 
-function runLink({ cluster, run, state }: StatusRow): Content {
+function runLink({ cluster, run, storedState, state = storedState }: StatusRow): Content {
   if (!run) return undefined;
   const open = state ? statusBadge(state) : badge('unknown', 'Open, not responding');
   const closed = `Last recovery: ${labelOf(state?.outcome?.status ?? run.status.toLowerCase())}`;

@@ -1,18 +1,20 @@
 import { wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isCause, isCausedBy } from '../../../domain/diagnosis/causes/causes.ts';
+import { adviceDuringRun, mayBeCausedByRun } from '../../../domain/diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Change } from '../../../domain/diagnosis/what-changed.ts';
 import { evidenceTable } from '../../../domain/pages/parts.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { describeChange, describeSources } from '../../commands/diagnose/render-changes.ts';
-import { commandFor, distinctErrors, effectsOf, primaryFault } from '../../commands/diagnose/render.ts';
+import { distinctErrors } from '../../commands/diagnose/render-errors.ts';
+import { commandFor, effectsOf, primaryFault } from '../../commands/diagnose/render.ts';
 import type { StatusRow } from '../../commands/status/health.ts';
 import { readManual, type Topic } from '../../manual.ts';
 import { plural } from '../../render/text.ts';
 import { prose } from './health.ts';
 import { type Content, type Html, html } from './html.ts';
-import { badge, folded, notice } from './layout.ts';
+import { badge, folded, notice, withCode } from './layout.ts';
 import { markdown } from './markdown.ts';
 
 const SHOWN_CHANGES = 3;
@@ -47,7 +49,7 @@ export function findingSections(check: HealthCheckResult, row: StatusRow, now: n
         ${fact('What changed', index === 0 && changes(check, now))}
         ${fact('Next step', nextStep(fault, check, row, now))}
       </dl>
-      ${'page' in fault.remedy && instructions(id, fault)}
+      ${'page' in fault.remedy && !(check.duringRun && mayBeCausedByRun(fault)) && instructions(id, fault)}
       ${evidence !== '' && folded(`${id}-evidence`, 'Evidence', markdown(evidence))}
     </section>`;
   });
@@ -74,6 +76,7 @@ function manualSteps({ fix, commands, commandsOn }: Finding, now: number): Conte
 
 function nextStep(fault: Finding, check: HealthCheckResult, { run, state }: StatusRow, now: number): Content {
   const { remedy } = fault;
+  if (check.duringRun && mayBeCausedByRun(fault)) return withCode(adviceDuringRun(check.cluster));
   if ('page' in remedy) return manualSteps(fault, now);
   const purpose = `${remedy.runbook} ${runbookNamed(remedy.runbook)?.purpose ?? 'fixes this'}.`;
   if (run?.status === 'RUNNING') {

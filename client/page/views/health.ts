@@ -55,7 +55,7 @@ export const incompleteNotice = notice(
   'Temporal did not answer every request, so this page is incomplete.',
 );
 
-type Check = Checked & Pick<HealthCheckResult, 'backups'>;
+type Check = Checked & Pick<HealthCheckResult, 'backups' | 'duringRun'>;
 
 /**
  * Set `isFinal` for the check at the end of a run. `isOutdated` removes the green color, which would suggest
@@ -70,7 +70,10 @@ export function overviewSection(
   return html`<section id="overview" class="side panel ${isOutdated && 'outdated'} ${isCompact && 'compact'}">
     <div class="row">
       <h2>${isFinal ? 'After this run' : 'Masters'}</h2>
-      <small>${isOutdated ? 'Last seen' : 'Checked'} ${formatAge(check.at, now)} ago</small>
+      <small
+        >${isOutdated ? 'Last seen' : 'Checked'} ${formatAge(check.at, now)}
+        ago${check.duringRun && ', during the run'}</small
+      >
     </div>
     ${grid(check)}
     <dl class="figures">${[quorumFigure(check.overview), ...more].map(figure)}</dl>

@@ -89,7 +89,8 @@ export function layout({ title, sections, refreshMs }: View, isSignedIn: boolean
     </html>`;
 }
 
-export function statusOf({ outcome, paused, phase }: RunState): { tone: Tone; text: string } {
+export function statusOf({ outcome, paused, phase, storedAt }: RunState): { tone: Tone; text: string } {
+  if (storedAt !== undefined) return { tone: 'critical', text: 'Stalled' };
   if (outcome)
     return { tone: tones[outcome.status] ?? 'warning', text: sentenceCase(labelOf(outcome.status)) };
   if (phase === 'blocked') return { tone: 'critical', text: 'A step failed' };

@@ -4,8 +4,9 @@ import { formatUtc } from '../../../domain/notifications/text.ts';
 import { clock, paragraphs, safe } from '../../../domain/pages/markdown.ts';
 import { driftBlock, evidenceTable, pausedText } from '../../../domain/pages/parts.ts';
 import { diffBlock, planNotes, planTable, shortHashes } from '../../../domain/pages/plan-text.ts';
+import { describeProgress, describeRepeatedRequest } from '../../../domain/pages/progress-text.ts';
 import { approvalLink } from '../../../domain/pages/run-link.ts';
-import { briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
+import { approvedBy, briefOf, endingOf } from '../../../domain/pages/run-summary.ts';
 import { summaryOf, titleOf } from '../../../domain/pages/summaries.ts';
 import { changesBeforeReset } from '../../../domain/run/outcome/run-effects.ts';
 import type { RunState } from '../../../domain/run/run.ts';
@@ -83,7 +84,8 @@ function openSections(
   now: number,
 ): Content {
   const { phase, plan } = state;
-  const [form, steps] = [decisionForm(state, decider), stepList(state, now)];
+  const isStalled = state.storedAt !== undefined;
+  const [form, steps] = [!isStalled && decisionForm(state, decider), stepList(state, now)];
   const grid =
     status?.look?.overview &&
     overviewSection(status.look, now, {
@@ -103,7 +105,15 @@ function openSections(
       more,
     ];
   if (state.blocked) return [failedStep(state), form, steps, grid, summary(state), more];
-  return [steps, form, grid, summary(state), more];
+  return [isStalled && stalledAt(state), steps, form, grid, summary(state), more];
+}
+
+function stalledAt(state: RunState): Content {
+  return html`<section id="progress" class="panel">
+    <dl class="facts">
+      ${fact('Progress', describeProgress(state))} ${fact('Approved by', approvedBy(state))}
+    </dl>
+  </section>`;
 }
 
 function endedSections({ state, report, path, successor }: RunDetails, now: number): Content {
@@ -158,9 +168,11 @@ function approvals({ gate }: RunState, now: number): Content {
   </section>`;
 }
 
-function changedPlan({ drifts, actedBefore }: RunState): Content {
+function changedPlan({ drifts, actedBefore, gate }: RunState): Content {
   const drift = drifts?.at(-1);
+  const repeated = gate && describeRepeatedRequest(gate);
   return [
+    repeated && notice('asked-again', 'warning', repeated),
     actedBefore && notice('acted-before', 'warning', changesBeforeReset),
     drift &&
       notice('changed', 'warning', [

@@ -83,6 +83,6 @@ function stepItem(state: RunState, step: StepState, now: number): Html {
       ${isAhead && html`<small class="caution">${dangerLabel({ steps: [planned] })}</small>`}
       ${notes.map((note) => note !== undefined && html`<small>${note}</small>`)}
     </span>
-    <small>${step.state === 'blocked' ? 'failed' : stepDuration(step, now)}</small>
+    <small>${step.state === 'blocked' ? 'failed' : stepDuration(step, now, state)}</small>
   </li>`;
 }

@@ -4,6 +4,7 @@ import {
   type RecordedResponse,
 } from '../../../domain/approvals/approval.ts';
 import { diffLines, renderPlan, shortHashes } from '../../../domain/pages/plan-text.ts';
+import { describeRepeatedRequest } from '../../../domain/pages/progress-text.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
 import type { RunState } from '../../../domain/run/run.ts';
@@ -72,12 +73,14 @@ export function abortText({ steps }: Plan): string {
 
 /** The full details of the irreversible steps, shown before approval. */
 export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'style'>): string {
-  const { plan, digest = '' } = state;
+  const { plan, gate, digest = '' } = state;
   if (!plan) return '';
-  const abort = abortText(plan);
+  const abort = state.pastPointOfNoReturn ? '' : abortText(plan);
+  const repeated = gate && describeRepeatedRequest(gate);
   return [
     style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
     '',
+    ...(repeated ? [wrap(repeated), ''] : []),
     labeled('Plan', summaryOf(plan).plan, style),
     '',
     ...renderDiff(plan, { style }),
@@ -168,8 +171,10 @@ function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResp
   return `${pastTense[decision]} by ${who}${withdrawn}: ${reason}`;
 }
 
-/** How this plan differs from the previous one. */
-export function renderDrift({ drifts }: RunState, { wide }: View): string[] {
+/** Why earlier approvals no longer count, and how this plan differs from the previous one. */
+export function renderDrift({ drifts, gate }: RunState, { wide }: View): string[] {
+  const repeated = gate && describeRepeatedRequest(gate);
+  if (repeated) return [wrap(repeated), ''];
   const last = drifts?.at(-1);
   if (!last) return [];
   const head = wrap(`The plan has changed, so earlier approvals no longer count: ${last.why}`);

@@ -1,7 +1,8 @@
 import { labelOf } from '../../../domain/pages/labels.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
-import { approvedBy, doneOf, endOf } from '../../../domain/pages/run-summary.ts';
-import { headingOf } from '../../../domain/pages/summaries.ts';
+import { describeProgress } from '../../../domain/pages/progress-text.ts';
+import { approvedBy, doneOf, endOf, phases } from '../../../domain/pages/run-summary.ts';
+import { headingOf, summaryOf } from '../../../domain/pages/summaries.ts';
 import { mayHaveMadeChanges } from '../../../domain/run/outcome/run-effects.ts';
 import type { Outcome, OutcomeStatus, RunState, StepState } from '../../../domain/run/run.ts';
 import type { Wait } from '../../../domain/run/verdict.ts';
@@ -57,7 +58,11 @@ function renderHead(state: RunState, view: View): string {
 }
 
 /** A short status with a duration. Time counts from the first step, excluding the wait for approval. */
-function statusOf({ outcome, paused, blocked, phase, steps }: RunState, now: number): string {
+function statusOf(state: RunState, now: number): string {
+  return state.storedAt === undefined ? liveStatusOf(state, now) : 'stalled';
+}
+
+function liveStatusOf({ outcome, paused, blocked, phase, steps }: RunState, now: number): string {
   if (paused && !outcome) return 'paused';
   if (blocked && !outcome) return `blocked for ${formatDuration(now - Date.parse(blocked.since))}`;
   if (phase === 'waiting-for-approval') return 'waiting for approval';
@@ -101,11 +106,28 @@ function eventLine(at: string, text: string, view: View): string {
 /** What the run is waiting for and how to respond, or its outcome. Empty while the run is making progress. */
 function renderWait(state: RunState, view: View): string {
   if (state.outcome) return renderOutcome(state, state.outcome, view);
+  if (state.storedAt !== undefined) return renderStalled(state, view);
   return joined([
     state.paused ? renderPaused(state.cluster, state.paused, view) : '',
     renderPlanningWait(state, view),
     state.blocked ? renderBlocked(state, state.blocked, view) : '',
     state.phase === 'waiting-for-approval' ? renderApprovalRequest(state, view) : '',
+  ]);
+}
+
+/** Shows no commands, because the run cannot receive a decision without a worker. */
+function renderStalled(state: RunState, { style, now }: View): string {
+  const { plan, phase, blocked, storedAt = '' } = state;
+  return joinNonEmpty([
+    labeled(
+      'Stalled',
+      `Last progress at ${formatTime(storedAt, now)}, when the run was ${phases[phase]}.`,
+      style,
+    ),
+    labeled('Progress', describeProgress(state) ?? 'No step has started.', style),
+    labeled('Error', blocked?.error ?? '', style),
+    labeled('Plan', plan && phase !== 'waiting-for-approval' ? summaryOf(plan).plan : '', style),
+    labeled('Approvers', approvedBy(state) ?? '', style),
   ]);
 }
 

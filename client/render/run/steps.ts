@@ -37,7 +37,7 @@ const runId = /\b[0-9a-f]{12}\b/;
 function stepLines(state: RunState, step: StepState, number: number, { now, style }: View): string {
   const mark = markOf(state, step);
   const title = wrap(titleOfStep(state, step), INDENT, PAGE_WIDTH - 12, stepStart(mark, number));
-  const line = paintOf(mark, style)(withRight(title, stepDuration(step, now)));
+  const line = paintOf(mark, style)(withRight(title, stepDuration(step, now, state)));
   const showsNote = step.state === 'running' || step.state === 'skipped';
   const notes = [...(showsNote && step.note ? [step.note] : []), ...waitingLines(step)];
   return [line, ...notes.map((note) => style.dim(wrapKeepingCode(note, INDENT)))].join('\n');
@@ -79,7 +79,12 @@ function paintOf(mark: string, style: Style): (text: string) => string {
 }
 
 /** How long the step took or has been running, or why it did not run. */
-export function stepDuration({ state, startedAt, endedAt }: StepState, now: number): string {
+export function stepDuration(
+  { state, startedAt, endedAt }: StepState,
+  now: number,
+  { storedAt }: RunState,
+): string {
+  if (state === 'running' && storedAt !== undefined) return 'interrupted';
   if (state === 'skipped' || state === 'undone' || state === 'already-so') return labelOf(state);
   if (startedAt === undefined || state === 'pending') return '';
   const ms = (endedAt === undefined ? now : Date.parse(endedAt)) - Date.parse(startedAt);

@@ -4,7 +4,10 @@ import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
 import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { describeRun } from '../../../domain/approvals/pause-reading.ts';
+import { progressMemo, type ProgressMemo, stateFromProgress } from '../../../domain/run/progress.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { digestOf } from '../../../lib/digest.ts';
+import { activitiesNewestFirst, proposalOf } from '../../../lib/run-history.ts';
 import { readTerminated } from '../../../lib/terminated-run.ts';
 import {
   type ApprovalResult,
@@ -60,6 +63,7 @@ export function summarize(info: Omit<WorkflowExecutionInfo, 'raw'>, cluster: str
 
 export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
   const state = await queryRun(session, run, stateQuery, 'query the state of');
+  requireMatchingDigest(state);
   if (state.outcome) return state;
   // Best effort: the state is useful without these details.
   const described = await withinDeadline(session, () => handleOf(session, run).describe()).catch(
@@ -71,6 +75,47 @@ export async function stateOf(session: Session, run: RunRef): Promise<RunState> 
   const waitingFor = running && described ? waitingIn(described) : [];
   if (running && waitingFor.length > 0) running.waitingFor = waitingFor;
   return state;
+}
+
+/** A person signs the digest after reading the plan, and anyone who can write to Temporal can answer a query. */
+function requireMatchingDigest({ plan, gate, digest, cluster, phase }: RunState): void {
+  if (!plan || !gate || (gate.closed !== undefined && phase !== 'waiting-for-approval')) return;
+  const own = digestOf(plan);
+  if ([digest, gate.digest, gate.subject.plan].every((other) => other === own)) return;
+  throw failure('DigestDiffers', {
+    what: `The recovery of ${cluster} shows one plan, but asks for the approval of another.`,
+    next: 'Do not approve it. Terminate the run in Temporal, and find out who runs workers in this namespace.',
+  });
+}
+
+/** The state that an open run last stored. It needs no worker. Undefined for runs that 0.4.0 or older started. */
+export function storedStateOf(session: Session, run: RunRef): Promise<RunState | undefined> {
+  const attempt = {
+    place: session.place,
+    cluster: run.cluster,
+    doing: `read the progress of ${run.workflowId}`,
+  };
+  return translated(attempt, () =>
+    withinDeadline(session, async () => {
+      const { memo } = await handleOf(session, run).describe();
+      const stored = memo?.[progressMemo.data] as ProgressMemo | undefined;
+      if (!stored?.progress) return undefined;
+      return stateFromProgress(
+        stored.progress,
+        await findProposal(session, run, stored.progress.digest),
+        stored.at,
+      );
+    }),
+  );
+}
+
+async function findProposal({ client }: Session, run: RunRef, digest: string | undefined) {
+  if (digest === undefined) return undefined;
+  for await (const activity of activitiesNewestFirst(client, run)) {
+    const proposal = await proposalOf(activity);
+    if (proposal?.digest === digest) return proposal;
+  }
+  return undefined;
 }
 
 export function queryRun<Answer>(

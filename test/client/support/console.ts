@@ -113,6 +113,7 @@ export function unusedGateway(): Gateway {
     runs: unexpected('runs'),
     retainedWorkflowIds: async () => undefined,
     state: unexpected('state'),
+    storedState: async () => undefined,
     result: unexpected('result'),
     report: unexpected('report'),
     respond: unexpected('respond'),

@@ -16,11 +16,19 @@ describe('a recovery request', () => {
     assert.equal(readRequest({ cluster: 'prod-eu-1', requester: 'ada' }, id).origin, 'web-ui');
   });
 
+  it('needs only the cluster', () => {
+    assert.deepEqual(readRequest({ cluster: 'prod-eu-1' }, id), {
+      cluster: 'prod-eu-1',
+      requester: 'web-ui',
+      origin: 'web-ui',
+    });
+  });
+
   for (const [what, input] of [
     ['nothing', undefined],
     ['a string', 'prod-eu-1'],
     ['no cluster', { requester: 'ada' }],
-    ['no requester', { cluster: 'prod-eu-1' }],
+    ['an empty requester', { cluster: 'prod-eu-1', requester: '' }],
     ['an empty node, which must never mean "all"', { ...good, node: '' }],
     ['null for a node', { ...good, node: null }],
     ['a dry run that is not a boolean', { ...good, dryRun: 'false' }],

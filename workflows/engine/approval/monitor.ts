@@ -8,7 +8,11 @@ import { type BackgroundTask, startInBackground } from '../../temporal/backgroun
 import { describeFailure } from '../../temporal/failures.ts';
 import type { Planner } from '../definition.ts';
 import { type AskOrEnd, end, resolved } from '../endings.ts';
+import { observeWhileWaiting } from '../observe/observe-run.ts';
+import type { RecheckPlanResult } from '../observe/observer.ts';
 import { logEvent, type Run } from '../run.ts';
+
+type Seen = Verdict | RecheckPlanResult['verdict'];
 
 interface ClusterMonitor {
   /** When the next check is due, in milliseconds since the epoch. Infinity while one is running. */
@@ -30,14 +34,16 @@ const maxLoggedAlerts = 50;
 export function monitorCluster(
   planner: Planner,
   run: Run,
-  { digest }: Proceed,
+  { digest, plan }: Proceed,
   request: ApprovalRequest,
 ): ClusterMonitor {
   let dueAt = nextCheckAt(run.policy);
-  let observation: BackgroundTask<Verdict> | undefined;
+  let observation: BackgroundTask<Seen> | undefined;
   let lastLogged = '';
-  const isPlanCurrent = (seen: Proceed) =>
-    seen.digest === digest && rulesChanged(run.policy, seen.plan, request) === undefined;
+  const isRoutine = (seen: Seen) =>
+    seen.kind === 'proceed'
+      ? seen.digest === digest && rulesChanged(run.policy, plan, request) === undefined
+      : seen.kind === 'wait' || seen.reason !== planner.runbook.healthyRefusal;
   const isRecheckRequested = () => run.recheckNow === true && dueAt !== Infinity;
   return {
     dueAt: () => (observation ? Infinity : dueAt),
@@ -46,14 +52,10 @@ export function monitorCluster(
     poll: () => {
       if (!observation && (Date.now() >= dueAt || isRecheckRequested())) {
         delete run.recheckNow;
-        observation = startInBackground(() => planner.observe(run));
+        observation = startInBackground(() => observeWhileWaiting(planner, run, isRoutine));
       }
       if (!observation?.result) return undefined;
-      const { overtaken, text } = interpretResult(
-        observation.result,
-        isPlanCurrent,
-        planner.runbook.healthyRefusal,
-      );
+      const { overtaken, text } = interpretResult(observation.result, isRoutine);
       // Log only changes, to keep the timeline readable.
       if (!overtaken && text !== lastLogged)
         logEvent(run, text === '' ? 'The displayed plan applies again' : text);
@@ -82,20 +84,17 @@ const historyFullMessage =
 
 /** Returns what ends the wait, or text to log. Empty text means that the displayed plan still applies. */
 function interpretResult(
-  result: NonNullable<BackgroundTask<Verdict>['result']>,
-  isPlanCurrent: (seen: Proceed) => boolean,
-  healthy: string,
+  result: NonNullable<BackgroundTask<Seen>['result']>,
+  isRoutine: (seen: Seen) => boolean,
 ): { overtaken?: AskOrEnd; text: string } {
   if ('failed' in result)
     return { text: `Could not recheck the cluster: ${describeFailure(result.failed).message}` };
   const { value: verdict } = result;
-  if (verdict.kind === 'proceed') {
-    if (isPlanCurrent(verdict)) return { text: '' };
-    return { overtaken: { next: 'ask', proposal: verdict }, text: '' };
+  if ('evidence' in verdict && !isRoutine(verdict)) {
+    if (verdict.kind === 'proceed') return { overtaken: { next: 'ask', proposal: verdict }, text: '' };
+    if (verdict.kind === 'refuse') return { overtaken: end(resolved(verdict)), text: '' };
   }
-  if (verdict.kind === 'refuse' && verdict.reason === healthy) {
-    return { overtaken: end(resolved(verdict)), text: '' };
-  }
+  if (verdict.kind === 'proceed') return { text: '' };
   // Keep waiting: the node may return before anyone responds, and the cluster is rechecked after approval.
   return { text: `If the plan were approved now, no action would be taken. ${verdict.because}` };
 }

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { titleOf } from '../../../domain/pages/summaries.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
@@ -8,6 +7,7 @@ import { findStep } from '../../../domain/run/step.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { withPeriod } from '../../../domain/text.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
+import { patchedBefore050 } from '../../temporal/patches.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
 import { needsNewApproval, renewApproval, requireNewApproval } from '../approval/renew-approval.ts';
 import { type AskOrEnd, end, healed, stillUnhealthy } from '../endings.ts';
@@ -74,7 +74,7 @@ function retryIndex(executor: StepExecutor, plan: Plan, step: PlanStep, errorTyp
   const { retryFrom } = executor(step);
   const isEarlier = retryFrom && (retryFrom.after?.includes(errorType) ?? true);
   const from = isEarlier ? retryFrom.from.find((one) => indexOf(plan, one) >= 0) : undefined;
-  const isKnown = retryFrom?.patch === undefined || patched(retryFrom.patch);
+  const isKnown = retryFrom?.patch === undefined || patchedBefore050(retryFrom.patch);
   return indexOf(plan, isKnown && from !== undefined ? from : step.id);
 }
 

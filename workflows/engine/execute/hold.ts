@@ -26,7 +26,11 @@ export function holdRollbackWhilePaused(run: Run): Promise<Held> {
   return hold(run, () => false);
 }
 
+/** How old the last activity's reading may be. The worker reads the pause again before every change. */
+const justNowMs = 3000;
+
 async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
+  if (Math.abs(Date.now() - (run.notPausedAt ?? 0)) <= justNowMs) return 'not';
   let reading = await readBrake(run.state.cluster);
   if (reading.state === 'off') return 'not';
   let shown: Shown | undefined;

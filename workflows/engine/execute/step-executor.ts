@@ -1,12 +1,12 @@
-import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
 import type { ActivityResult, RollbackResult } from '../../../domain/run/activities.ts';
 import { type Plan, planOf, type PlanStep } from '../../../domain/run/plan.ts';
-import { type Recheck, recheckValidMs, withRecheck } from '../../../domain/run/recheck.ts';
+import { type Recheck, recheckValidMs } from '../../../domain/run/recheck.ts';
 import { findStep } from '../../../domain/run/step.ts';
 import { clusterQueue } from '../../messages.ts';
-import { labelled, observeOptions, stepRetryPolicy } from '../../temporal/activities.ts';
+import { observeOptions, stepRetryPolicy } from '../../temporal/activities.ts';
+import { bindActivities } from '../bind-activities.ts';
 import type { WorkflowDefinition } from '../definition.ts';
-import type { Action, ActivityCalls, StepContext, StepOptions } from '../procedure.ts';
+import type { Action, StepContext } from '../procedure.ts';
 import { logEvent, publish, type Run } from '../run.ts';
 import { maxObservationAgeMs } from './fresh-observation.ts';
 import { holdWhilePaused } from './hold.ts';
@@ -68,8 +68,8 @@ export function stepContext(
     // A timestamp, because a reset can erase earlier attempts from the run's state but time always advances.
     attempt: Date.now(),
     recheck,
-    activities: bindActivities({ ...stepRetryPolicy, taskQueue }, label, recheck),
-    reads: bindActivities({ ...observeOptions, taskQueue }, label),
+    activities: bindActivities({ ...stepRetryPolicy, taskQueue }, { run, label, recheck }),
+    reads: bindActivities({ ...observeOptions, taskQueue }, { run, label }),
     pastPointOfNoReturn: (change, abortMeans) => pastPointOfNoReturn(run, id, change, abortMeans),
     recheckAfterPause: async (check) => {
       for (;;) {
@@ -85,19 +85,4 @@ export function stepContext(
       publish(run);
     },
   };
-}
-
-function bindActivities(defaults: ActivityOptions, label: string, stepRecheck?: Recheck): ActivityCalls {
-  const proxy = proxyActivities(defaults);
-  let current = stepRecheck;
-  const bind =
-    (name: string) =>
-    (input: object, given: StepOptions = {}) => {
-      const { note, recheck, ...options } = { recheck: current, ...given };
-      if (current?.firstAttemptOnly) current = undefined;
-      const summary = labelled(note === undefined ? label : `${label}: ${note}`);
-      return proxy[name]!.executeWithOptions({ ...summary, ...options }, [withRecheck(input, recheck)]);
-    };
-  // Like the SDK's proxy, it has a property for every activity name.
-  return new Proxy({}, { get: (_target, name) => bind(String(name)) }) as ActivityCalls;
 }

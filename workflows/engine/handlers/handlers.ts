@@ -1,4 +1,4 @@
-import { ApplicationFailure, patched, setHandler } from '@temporalio/workflow';
+import { ApplicationFailure, setHandler } from '@temporalio/workflow';
 import {
   type ApprovalRequest,
   type ApprovalResponse,
@@ -31,6 +31,7 @@ import {
   supersedeSignal,
   supersedeUpdate,
 } from '../../messages.ts';
+import { patchedBefore050 } from '../../temporal/patches.ts';
 import { sendNotification } from '../notify.ts';
 import { handleReset, watchForResets } from '../reset.ts';
 import { logEvent, now, publish, renderSafely, requestStop, type Run } from '../run.ts';
@@ -171,7 +172,7 @@ function recordResponse(run: Run, response: ApprovalResponse, signer?: VerifiedS
     `${formatSender(response.by, signer)} ${verb} ${gate.id}: ${response.reason} (${have} of ${need} approvals)`,
   );
   const isIncomplete = response.decision === 'approve' && have < need && run.notifications.isAny;
-  if (isIncomplete && patched('notify-partial-approval')) sendNotification(run, 'approval-needed');
+  if (isIncomplete && patchedBefore050('notify-partial-approval')) sendNotification(run, 'approval-needed');
   return { have, need, sentence: describeEffect(gate, response.decision) };
 }
 

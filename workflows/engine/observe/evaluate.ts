@@ -1,11 +1,12 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import { condition, log, ParentClosePolicy, patched, startChild } from '@temporalio/workflow';
+import { condition, log, ParentClosePolicy, startChild } from '@temporalio/workflow';
 import { refuseUnrepairable } from '../../../domain/run/decide.ts';
 import type { Proceed, Refuse, Verdict } from '../../../domain/run/verdict.ts';
 import type { TerminationWatchInput } from '../../messages.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
+import { patchedBefore050 } from '../../temporal/patches.ts';
 import type { Pace, Planner } from '../definition.ts';
 import {
   type AskOrEnd,
@@ -18,6 +19,7 @@ import {
 } from '../endings.ts';
 import { holdWhilePaused } from '../execute/hold.ts';
 import { type Ending, isAborted, logEvent, type Run } from '../run.ts';
+import { observe } from './observe-run.ts';
 
 /** A `wait` condition clears within minutes or not at all, and each observation grows the history. */
 const defaultPace: Pace = { everyMs: 10_000, atMostMs: 10 * 60_000 };
@@ -73,7 +75,7 @@ function logOnce(run: Run, waiting: Waiting, verdict: Exclude<Verdict, Proceed>)
 
 async function observeOnce(planner: Planner, run: Run): Promise<{ verdict: Verdict } | { ending: Ending }> {
   try {
-    const seen = await unlessAborted(run, () => planner.observe(run));
+    const seen = await unlessAborted(run, () => observe(planner, run));
     if (isAborted(run) || !seen) return { ending: stopped(run.state, run.stop!) };
     const { unrepairable } = run.request;
     if (!unrepairable) return { verdict: seen.value };
@@ -125,7 +127,7 @@ async function waitBeforeRecheck(run: Run, everyMs: number): Promise<void> {
 function watchTermination(run: Run): void {
   const { notify: names = [], keepReports: keepReport } = run.policy;
   if (run.isWatched || run.request.dryRun || (names.length === 0 && !keepReport)) return;
-  if (!patched('termination-watch')) return;
+  if (!patchedBefore050('termination-watch')) return;
   run.isWatched = true;
   const { cluster, firstRun, workflow } = run.state;
   const input: TerminationWatchInput = { cluster, firstRun, names, ...(keepReport && { keepReport }) };

@@ -1,12 +1,11 @@
-import type { ActivityOptions } from '@temporalio/workflow';
 import type { Activities } from '../../../activities/contract.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
-import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import type { DecisionInput, Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
-import { clusterActivities, decisionOf, labelled, readPolicyOf } from '../../temporal/activities.ts';
-import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
+import type { ActivityCalls, StepOptions } from '../procedure.ts';
+import { now } from '../run.ts';
+import { type Observer, readSettings } from './observer.ts';
 
 /** The part of the decision input that the activity `Detail` supplies. */
 type Details<Detail> = [Detail] extends [never]
@@ -21,44 +20,40 @@ type Details<Detail> = [Detail] extends [never]
  */
 export function observeMasters<Detail extends keyof Activities>(
   runbook: Runbook<Plan, NoInfer<DecisionInput & Details<Detail>>, Detail>,
-  inspect = (request: RecoveryRequest): Promise<NoInfer<Details<Detail>>> => observeDetails(runbook, request),
-): (run: Run) => Promise<Verdict> {
-  return async (run) => {
-    const { request, runId } = run;
+  inspect = ({ reads, request }: Observer): Promise<NoInfer<Details<Detail>>> =>
+    observeDetails(reads, runbook, request),
+): (observer: Observer) => Promise<Verdict> {
+  return async (observer) => {
+    const { request, runId, reads } = observer;
     const { cluster } = request;
-    const { observe } = clusterActivities(cluster);
-    const [{ policy, scripts }, observation, details] = await Promise.all([
-      readPolicyOf(cluster),
-      observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [
-        {
-          cluster,
-          ...(runbook.definition?.repairsOutage && {
-            withHosts: true,
-            withFunctions: true,
-            withDifferences: true,
-          }),
-        },
-      ]),
-      inspect(request),
+    const more = runbook.definition?.repairsOutage && {
+      withHosts: true,
+      withFunctions: true,
+      withDifferences: true,
+    };
+    const [settings, observation, details] = await Promise.all([
+      readSettings(observer),
+      reads.observeControlPlane({ cluster, ...more }, { note: `Observe ${cluster}` }),
+      inspect(observer),
     ]);
-    setPolicy(run, policy);
-    reportApiRoute(run, observation.api);
-    const standard: DecisionInput = { observation, request, policy, runId, scripts, now: now() };
-    return await decisionOf(runbook, labelled('Decide'), Object.assign(standard, details));
+    observer.record(settings, observation.api);
+    const { policy, scripts } = settings;
+    const standard: DecisionInput = { observation, request, policy, runId, scripts, now: observer.now() };
+    return await observer.decide(runbook, Object.assign(standard, details));
   };
 }
 
 /** Runs the runbook's detailed observation, if it has one. */
 export async function observeDetails<Detail extends string>(
+  reads: ActivityCalls,
   { detailActivity, name }: Runbook<Plan, never, Detail>,
   { cluster, node, hangs }: Parameters<Activities['examineKubelets']>[0],
-  timeouts: ActivityOptions = {},
+  timeouts: StepOptions = {},
 ): Promise<Details<Detail>> {
   // The casts are needed because the compiler cannot narrow `Details`. Every detail activity accepts a subset of the
   // input of `examineKubelets`, so that type represents all of them.
   if (detailActivity === undefined) return {} as Details<Detail>;
-  const activity = clusterActivities(cluster).observe[detailActivity as 'examineKubelets'];
   const input = { cluster, ...ifDefined({ node }), ...(hangs && { hangs }) };
-  const label = labelled(`Inspect ${node ?? cluster} for ${name}`);
-  return { closer: await activity.executeWithOptions({ ...label, ...timeouts }, [input]) } as Details<Detail>;
+  const options = { note: `Inspect ${node ?? cluster} for ${name}`, ...timeouts };
+  return { closer: await reads[detailActivity as 'examineKubelets'](input, options) } as Details<Detail>;
 }
