@@ -67,7 +67,12 @@ export function signatureOf(passkey: Passkey, origin: string, assertion: Asserti
     authenticatorData.subarray(32, 37),
     wire(origin, clientData, authenticatorData.subarray(37)),
   ]);
-  const whole = Buffer.concat([MAGIC, VERSION, wire(keyBlob(passkey)), PARAMETERS, wire(signed)]);
+  return armor(keyBlob(passkey), signed);
+}
+
+/** The text of a signature file, from the encoded public key and the encoded signature. */
+export function armor(key: Buffer, signed: Buffer): string {
+  const whole = Buffer.concat([MAGIC, VERSION, wire(key), PARAMETERS, wire(signed)]);
   const lines = whole.toString('base64').match(/.{1,70}/g) ?? [];
   return ['-----BEGIN SSH SIGNATURE-----', ...lines, '-----END SSH SIGNATURE-----', ''].join('\n');
 }
@@ -102,13 +107,13 @@ function keyBlob({ point, relyingParty }: Passkey): Buffer {
 }
 
 /** The r and s of a DER signature. DER and SSH encode an integer's bytes alike, and P-256 needs no long lengths. */
-function integersOf(der: Buffer): Buffer[] {
+export function integersOf(der: Buffer): Buffer[] {
   const endOfR = 4 + (der[3] ?? 0);
   return [der.subarray(4, endOfR), der.subarray(endOfR + 2)];
 }
 
 /** Each value with its length in front. */
-function wire(...values: (string | Buffer)[]): Buffer {
+export function wire(...values: (string | Buffer)[]): Buffer {
   return Buffer.concat(
     values.flatMap((value) => {
       const length = Buffer.alloc(4);

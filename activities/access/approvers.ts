@@ -1,12 +1,20 @@
+import { hash } from 'node:crypto';
 import { OLDEST_OPENSSH } from '../../domain/approvals/signed-fields.ts';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import type { Approvers, ClusterConnection } from '../connections/cluster.ts';
-import { namesIn, readProtectedFile } from '../engine/approve/allowed-signers.ts';
-import { signatureCheckFault } from '../engine/approve/ssh-keygen.ts';
+import { readProtectedFile } from '../engine/approve/allowed-signers.ts';
+import { type Audit, auditSigners } from '../engine/approve/audit-signers.ts';
+import { hostFault, signatureCheckFault } from '../engine/approve/ssh-keygen.ts';
+import { keysIn } from '../engine/approve/verify.ts';
+import { reportLines } from './approver-lines.ts';
+import { sharedResults } from './shared-results.ts';
 
-/** Checks that there are enough approvers. */
+const audits = sharedResults<Audit>();
+const installations = sharedResults<{ fault: string | undefined; banner: string }>();
+
+/** Checks that there are enough approvers, and that each line of the allowed-signers file works. */
 export async function checkApprovers(
   { policy, approvers }: Pick<ClusterConnection, 'policy' | 'approvers'>,
   signal: AbortSignal,
@@ -21,18 +29,24 @@ export async function checkApprovers(
     ];
   if (policy.approvals === 'open' || !approvers)
     return [good('approvers', 'Approvals: open, so every approval that reaches Temporal counts')];
-  return Promise.all([checkSignatures(approvers, signal), checkSigners(approvers, policy.votes)]);
+  signal.throwIfAborted();
+  const checks = await Promise.all([checkSignatures(approvers), checkSigners(approvers, policy.votes)]);
+  signal.throwIfAborted();
+  return checks.flat();
 }
 
 /** The first OpenSSH version that supports `valid-before` and `valid-after`. Older ones reject such lines. */
 const MIN_VERSION_FOR_DATES = '8.7';
 
-async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSignal): Promise<Check> {
+async function checkSignatures({ allowedSigners }: Approvers): Promise<Check> {
   const name = 'signatures';
   const install = `Install OpenSSH ${OLDEST_OPENSSH} or newer on the worker.`;
-  const fault = await signatureCheckFault(signal);
+  const { fault, banner } = await installations(process.env['PATH'] ?? '', async (signal) => ({
+    fault: await signatureCheckFault(signal),
+    banner: await readSshVersion(signal),
+  }));
   if (fault !== undefined) return wrong(name, `Signed approvals cannot be verified: ${fault}`, install);
-  const [, version = ''] = /OpenSSH_(\d+\.\d+\w*)/.exec(await readSshVersion(signal)) ?? [];
+  const [, version = ''] = /OpenSSH_(\d+\.\d+\w*)/.exec(banner) ?? [];
   const read = await readProtectedFile(allowedSigners);
   const hasDates = 'text' in read && /\bvalid-(before|after)=/.test(decodeTextFile(read.text));
   const isBefore = (other: string) =>
@@ -59,30 +73,29 @@ async function readSshVersion(signal: AbortSignal): Promise<string> {
 
 async function checkSigners(
   { allowedSigners, revoked }: Approvers,
-  requiredApprovals: ClusterConnection['policy']['votes'],
-): Promise<Check> {
-  const name = 'approvers';
-  const unusable = (file: string, why: string) =>
-    wrong(name, `Signed approvals cannot be verified: ${file} ${why}`, 'Fix the file on the worker.');
-  const read = await readProtectedFile(allowedSigners);
-  if ('unusable' in read) return unusable(allowedSigners, read.unusable);
-  if (revoked !== undefined) {
-    const list = await readProtectedFile(revoked);
-    if ('unusable' in list) return unusable(revoked, list.unusable);
+  votes: ClusterConnection['policy']['votes'],
+): Promise<Check[]> {
+  const signers = await readProtectedFile(allowedSigners);
+  if ('unusable' in signers) return [unusable(allowedSigners, signers.unusable)];
+  const list = revoked === undefined ? { text: Buffer.alloc(0) } : await readProtectedFile(revoked);
+  if ('unusable' in list) return [unusable(revoked, list.unusable)];
+  // The contents are the key, so that a corrected file is judged again at once.
+  const key = [signers.text, list.text].map((text) => hash('sha256', text)).join();
+  try {
+    const audit = await audits(key, (signal) =>
+      auditSigners(decodeTextFile(signers.text), keysIn(list.text), signal),
+    );
+    if ('lines' in audit) return reportLines(audit.lines, allowedSigners, votes);
+    const remedy = 'List one complete public key per line, or create the file with `ssh-keygen -k`.';
+    return [unusable(revoked, audit.revocationFault, remedy)];
+  } catch (error) {
+    const sentence = `Approvers: ${allowedSigners} could not be checked: ${hostFault(error)}`;
+    return [
+      wrong('approvers', sentence, 'Make sure that the worker can run ssh-keygen and write temporary files.'),
+    ];
   }
-  const names = namesIn(decodeTextFile(read.text));
-  // A CA can issue certificates to any number of people.
-  if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
-  const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;
-  const needed = { quorumRestore: 2, ...requiredApprovals };
-  const first = (['reversible', 'irreversible', 'breakGlass', 'quorumRestore'] as const).find(
-    (kind) => needed[kind] > names.length,
-  );
-  if (first === undefined) return good(name, `Approvers: ${people}`);
-  const remedy = `Add people to ${allowedSigners}, or lower \`policy.votes.${first}\`.`;
-  const what = `Approvers: ${people}, but \`policy.votes.${first}\` requires ${needed[first]}`;
-  // These two are rarely needed, so this is only a warning.
-  return first === 'breakGlass' || first === 'quorumRestore'
-    ? warning(name, what, remedy)
-    : wrong(name, what, remedy);
+}
+
+function unusable(file: string | undefined, why: string, remedy = 'Fix the file on the worker.'): Check {
+  return wrong('approvers', `Signed approvals cannot be verified: ${file} ${why}`, remedy);
 }

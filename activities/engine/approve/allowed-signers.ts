@@ -90,7 +90,7 @@ export function lineForSignIn(line: string): string {
   return isReadOnly(line) ? line.replace(NAMESPACES, `$1${signatureNamespace}`) : line;
 }
 
-function isEntry(line: string): boolean {
+export function isEntry(line: string): boolean {
   const text = line.trim();
   return text !== '' && !text.startsWith('#');
 }
@@ -100,12 +100,12 @@ function canAuthenticate(line: string, name: string): boolean {
   return isCertAuthority(rest) || principals.includes(name);
 }
 
-function partsOf(line: string): { principals: string[]; rest: string } {
+export function partsOf(line: string): { principals: string[]; rest: string } {
   const [, quoted, bare, rest = ''] = /^(?:"([^"]*)"|(\S+))\s*(.*)$/.exec(line) ?? [];
   return { principals: (quoted ?? bare ?? '').split(','), rest };
 }
 
 /** Options precede the key type. */
-function isCertAuthority(rest: string): boolean {
+export function isCertAuthority(rest: string): boolean {
   return !/^(sk-)?(ssh|ecdsa)-/.test(rest) && /^\S*\bcert-authority\b/i.test(rest);
 }

@@ -49,14 +49,25 @@ export interface SignedText {
 
 export type KeygenResult = { yes: true; key: string } | { yes: false; why: string };
 
-/** Verifies that the text was signed with an unrevoked key that belongs to `name`. */
-export async function verify({ text, files, signal }: SignedText, name: string): Promise<KeygenResult> {
+/** Verifies that the text was signed with an unrevoked key that belongs to `name`, now or `at` another time. */
+export async function verify(
+  { text, files, signal }: SignedText,
+  name: string,
+  at?: Date,
+): Promise<KeygenResult> {
+  const time = at === undefined ? [] : ['-O', `verify-time=${localTime(at)}`];
   const revocation = files.revoked === undefined ? [] : ['-r', files.revoked];
-  const signer = ['-f', files.proving, '-I', name, ...revocation];
+  const signer = ['-f', files.proving, '-I', name, ...revocation, ...time];
   // Without -vvv, ssh-keygen does not report that the key is revoked.
   const argv = ['-vvv', '-Y', 'verify', '-s', files.signature, '-n', signatureNamespace, ...signer];
   const result = await keygen(argv, text, signal);
   return parseResult(result, `Good "${signatureNamespace}" signature for ${name} with `);
+}
+
+/** YYYYMMDDHHMMSS. OpenSSH accepts times in UTC only since 9.1. */
+function localTime(time: Date): string {
+  const shifted = new Date(time.getTime() - time.getTimezoneOffset() * 60_000);
+  return shifted.toISOString().slice(0, 19).replaceAll(/\D/g, '');
 }
 
 /** Verifies that the text was signed in our namespace, with any key. */
@@ -87,7 +98,7 @@ const TIMEOUT_MS = 8_000;
 const OUTPUT_BYTES = 64 * 1024;
 
 /** Throws if ssh-keygen cannot be run or times out. */
-async function keygen(args: string[], input: string, signal: AbortSignal): Promise<CommandResult> {
+export async function keygen(args: string[], input: string, signal: AbortSignal): Promise<CommandResult> {
   const result = await runBounded(['ssh-keygen', ...args], input, {
     timeoutMs: TIMEOUT_MS,
     stdoutBytes: OUTPUT_BYTES,

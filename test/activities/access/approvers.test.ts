@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
@@ -9,6 +9,7 @@ import { checkCredential } from '../../../activities/access/api.ts';
 import { checkApprovers } from '../../../activities/access/approvers.ts';
 import { checkNotifiers } from '../../../activities/access/index.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
+import { throwawayKey } from '../../../lib/ssh-throwaway-key.ts';
 import { certificate, token } from '../support/certificates.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 
@@ -21,7 +22,7 @@ function write(name: string, text: string): string {
   return file;
 }
 
-const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB';
+const key = throwawayKey().publicKey;
 
 describe('checkApprovers', () => {
   const policy = { ...defaultPolicy, approvals: 'signed' as const };
@@ -35,7 +36,12 @@ describe('checkApprovers', () => {
   }
 
   const cases: [what: string, lines: string, state: string, expected: RegExp][] = [
-    ['each name as one person', `anna,anna@work ${key}\nben ${key}\n`, 'good', /3 people/],
+    [
+      'the names of one key as one person',
+      `anna,anna@work ${key}\nben ${throwawayKey().publicKey}\n`,
+      'good',
+      /2 people/,
+    ],
     [
       'one person, and warns that break-glass needs two',
       `anna ${key}\n`,
@@ -96,7 +102,6 @@ describe('checkApprovers', () => {
 
   it('warns about an OpenSSH that is older than the minimum', async (t) => {
     const { PATH } = process.env;
-    process.env['PATH'] = `${directory}:${PATH}`;
     t.after(() => (process.env['PATH'] = PATH));
     const approvers = { allowedSigners: write('allowed_signers', `anna ${key}\n`) };
     for (const [version, state] of Object.entries({
@@ -104,7 +109,10 @@ describe('checkApprovers', () => {
       '8.4p1': 'good',
       '10.0p2': 'good',
     })) {
-      chmodSync(write('ssh', `#!/bin/sh\necho OpenSSH_${version} >&2\n`), 0o700);
+      // The version is remembered for each PATH.
+      mkdirSync(join(directory, version));
+      process.env['PATH'] = `${join(directory, version)}:${PATH}`;
+      chmodSync(write(`${version}/ssh`, `#!/bin/sh\necho OpenSSH_${version} >&2\n`), 0o700);
       assert.equal((await checkApprovers({ policy, approvers }, t.signal))[0]?.state, state, version);
     }
   });
