@@ -21,7 +21,16 @@ import { workerVersion } from './version.ts';
 export interface WorkerProcessOptions
   extends
     Omit<TemporalOptions, 'inventory'>,
-    Pick<WorkersOptions, 'inventory' | 'activities' | 'clusters' | 'taskQueues' | 'shutdownGraceMs'> {
+    Pick<
+      WorkersOptions,
+      | 'inventory'
+      | 'activities'
+      | 'clusters'
+      | 'taskQueues'
+      | 'shutdownGraceMs'
+      | 'receiptDirectory'
+      | 'dataConverter'
+    > {
   logger: Logger;
   /** Listen address for `/metrics` and `/healthz`, such as `127.0.0.1:9464`. Disabled if absent. */
   metrics?: string | undefined;

@@ -26,7 +26,10 @@ export async function backUp(
     const watch = async () => {
       for (;;) {
         await sleep(pollMs, ended.signal);
-        const [status] = await handle.describe().then(waitingIn, () => []);
+        const [status] = await handle.describe().then(
+          (described) => waitingIn(client, described),
+          () => [],
+        );
         if (status !== undefined && !ended.signal.aborted) onProgress(status);
       }
     };

@@ -1,13 +1,23 @@
-import type { WorkflowExecutionDescription } from '@temporalio/client';
-import { defaultPayloadConverter } from '@temporalio/common';
-import { fieldsOf } from '../../domain/approvals/input.ts';
+import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
+import type { Payload } from '@temporalio/common';
+import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
+import { decodePayload } from '../../lib/payloads.ts';
 
 /** What a run's pending activities are waiting for: their last heartbeat details, and the reason for any retry. */
-export function waitingIn({ raw }: Pick<WorkflowExecutionDescription, 'raw'>): string[] {
-  return (raw.pendingActivities ?? []).flatMap(({ heartbeatDetails, lastFailure, attempt }) => {
-    const [payload] = heartbeatDetails?.payloads ?? [];
-    const reported = payload && fieldsOf(defaultPayloadConverter.fromPayload(payload))?.['waitingFor'];
-    const retry = lastFailure?.message ? [`attempt ${attempt}, last error: ${lastFailure.message}`] : [];
-    return (Array.isArray(reported) ? reported.map(String) : []).concat(retry);
-  });
+export async function waitingIn(
+  client: Client,
+  { workflowId, raw }: Pick<WorkflowExecutionDescription, 'workflowId' | 'raw'>,
+): Promise<string[]> {
+  const fieldsIn = async (payload: Payload | null | undefined) =>
+    fieldsOf(await decodePayload(client, workflowId, payload ?? undefined)) ?? {};
+  const lines: string[] = [];
+  for (const { heartbeatDetails, lastFailure, attempt } of raw.pendingActivities ?? []) {
+    const { waitingFor } = await fieldsIn(heartbeatDetails?.payloads?.[0]);
+    if (Array.isArray(waitingFor)) lines.push(...waitingFor.map(String));
+    // In a rescue, the message is in an encrypted payload.
+    const { message } = await fieldsIn(lastFailure?.encodedAttributes);
+    const error = textOf(message) || lastFailure?.message;
+    if (error) lines.push(`attempt ${attempt}, last error: ${error}`);
+  }
+  return lines;
 }

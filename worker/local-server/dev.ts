@@ -8,13 +8,13 @@ import { during, type Progress, silentProgress } from '../../lib/progress.ts';
 import { untilAborted } from '../../lib/wait.ts';
 import type { Inventory } from '../config/inventory.ts';
 import type { Logger } from '../logger.ts';
-import { runWorker } from '../process.ts';
+import { runWorker, type WorkerProcessOptions } from '../process.ts';
 import { resolveTemporalBinary } from './binary.ts';
 import { devServerLockName } from './dev-lock.ts';
 import { choosePorts, defaultPorts, type RequestedPorts } from './ports.ts';
 import { startTemporalServer } from './server.ts';
 
-export interface DevOptions {
+export interface DevOptions extends Pick<WorkerProcessOptions, 'receiptDirectory' | 'dataConverter'> {
   inventory: Inventory;
   activities: Activities;
   progress: Progress;
@@ -30,6 +30,8 @@ export interface DevOptions {
   shutdownGraceMs?: number;
   /** Stops the worker, then the server. */
   signal: AbortSignal;
+  /** Called once the server runs. The worker starts afterwards. */
+  beforeWorker?: (address: string) => Promise<void>;
   /** Called once, when runs can be started. */
   onReady?: (dev: DevServerInfo) => void;
 }
@@ -105,6 +107,7 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const onReady = () => options.onReady?.({ address, uiUrl, inventory });
   const working = withLock(devServerLockName(address), held, async () => {
     await keepClosedRuns(address);
+    await options.beforeWorker?.(address);
     await runWorker({ ...options, address, onReady, signal: AbortSignal.any([signal, worker.signal]) });
   });
   try {

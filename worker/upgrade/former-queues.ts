@@ -23,8 +23,8 @@ export async function serveFormerQueues(
   served: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { connection, namespace, inventory, logger } = options;
-  const client = new Client({ connection, namespace });
+  const { connection, namespace, inventory, logger, dataConverter = {} } = options;
+  const client = new Client({ connection, namespace, dataConverter });
   const sharing = served.map((name) => inventory.clusters[name]!).filter(({ taskQueue }) => taskQueue);
   const former = new Map(sharing.map((cluster) => [clusterQueue(cluster.name), cluster]));
   const started: RunningWorkers[] = [];

@@ -80,7 +80,14 @@ async function replay(
       }
     }
   }
-  const options = { workflowBundle, replayName: 'open-runs', debugMode: false, reuseV8Context: false };
+  const { payloadCodecs } = client.options.loadedDataConverter;
+  const options = {
+    workflowBundle,
+    dataConverter: { payloadCodecs },
+    replayName: 'open-runs',
+    debugMode: false,
+    reuseV8Context: false,
+  };
   for await (const { error } of Worker.runReplayHistories(options, histories())) {
     if (error === undefined) found.fine += 1;
     else if (isIncompatibleCode(error)) found.stuck.push(last);

@@ -40,8 +40,8 @@ export async function startWithHandover(
   options: WorkersOptions & { logger: Logger },
   timings = defaultTimings,
 ): Promise<RunningWorkers> {
-  const { connection, namespace, bundle, logger } = options;
-  const client = new Client({ connection, namespace });
+  const { connection, namespace, bundle, logger, dataConverter = {} } = options;
+  const client = new Client({ connection, namespace, dataConverter });
   const context = { client, options, codeId: `+${workflowsHash(bundle)}`, timings };
   const others = await otherWorkers(context).catch(() => []);
   const stuck = await stuckRuns(context);

@@ -1,4 +1,6 @@
 import { Client, Connection } from '@temporalio/client';
+import type { DataConverter } from '@temporalio/common';
+import { ifDefined } from '../../../domain/if-defined.ts';
 import { withoutProxyOnLoopback } from '../../../lib/loopback.ts';
 import type { Site } from '../../../worker/config/site.ts';
 import {
@@ -19,6 +21,8 @@ export interface ConnectOptions {
   site?: Site['temporal'];
   /** Whether `cpr dev` serves this address, in which case using it by default is intended. */
   isDevServer?: (address: string) => Promise<boolean>;
+  /** Must match that of the server's workers. */
+  dataConverter?: DataConverter;
   env: NodeJS.ProcessEnv;
 }
 
@@ -60,7 +64,12 @@ export async function connect(options: ConnectOptions): Promise<Session> {
   }).catch(async (error: unknown) => {
     throw await connectFailure(error, place, profile);
   });
-  const client = new Client({ connection, namespace, identity: hostUser(options.env) });
+  const client = new Client({
+    connection,
+    namespace,
+    identity: hostUser(options.env),
+    ...ifDefined({ dataConverter: options.dataConverter }),
+  });
   return { client, place, ...(connectionOptions.tls ? { tls: connectionOptions.tls } : {}) };
 }
 

@@ -72,7 +72,7 @@ export async function stateOf(session: Session, run: RunRef): Promise<RunState> 
   // A terminated run still answers queries, as if it were open.
   if (described?.status.name === 'TERMINATED') return (await resultOf(session, run)).state;
   const running = state.steps.find((step) => step.state === 'running');
-  const waitingFor = running && described ? waitingIn(described) : [];
+  const waitingFor = running && described ? await waitingIn(session.client, described) : [];
   if (running && waitingFor.length > 0) running.waitingFor = waitingFor;
   return state;
 }

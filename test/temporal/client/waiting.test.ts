@@ -32,7 +32,7 @@ describe('a step that waits', () => {
     const { cluster } = recoveries.host(fillEtcd(healthyEtcd('full')));
     const recovery = await recoveries.start(cluster, {}, 'EtcdSpace');
     await approve(recovery);
-    const shown = async () => waitingIn(await recovery.describe());
+    const shown = async () => waitingIn(recoveries.temporal.client, await recovery.describe());
     await waitUntil('a heartbeat', async () => (await shown()).length > 0 || 'none', { withinMs: 120_000 });
     assert.deepEqual(await shown(), ['for etcd (now: etcd has not committed a write)']);
     verification.missing = [];
