@@ -45,6 +45,8 @@ export interface Session {
   apiTarget(): Promise<ApiTarget>;
   /** Set by `cpr rescue --from`. */
   backup?: OpenBackup;
+  /** Whether this run has certainly ended, even if Temporal no longer has it. `runId` is its ID on the nodes. */
+  hasRunEnded?: (runId: string) => boolean;
   /** Called after the new machine `name` has taken the place of `old` among the masters. */
   replaceMaster(old: string, name: string): Promise<void>;
 }

@@ -28,6 +28,8 @@ const recordSchema = z.object({
   /** The defaults for `cpr setup`. */
   ssh: z.object({ user: z.string(), identity: z.string(), jump: z.string() }).partial(),
   lockId: z.uuid(),
+  /** Identifies the key of the database's payloads. Release 0.4.0 had none. */
+  keyId: z.string().optional(),
   /** The last run that was started, and its request. A plan's digest is valid only within its run. */
   planned: z.object({ runId: z.string(), request: z.string() }).optional(),
   /** The Temporal run IDs of the recoveries that were approved here. Only they and their watchdogs make changes. */
@@ -48,6 +50,14 @@ export interface RescueState extends Disposable {
 }
 
 const RECORD = 'rescue.json';
+
+export function databaseOf({ directory }: RescueState): string {
+  return join(directory, 'temporal.db');
+}
+
+export function receiptDirectoryOf({ directory }: RescueState): string {
+  return join(directory, 'approvals');
+}
 
 function rescueDirectory(env: NodeJS.ProcessEnv): string {
   return join(stateDirectory(env), 'rescue');
@@ -71,7 +81,7 @@ async function readRecord(directory: string): Promise<RescueRecord | undefined> 
   }
 }
 
-function unusable(error: unknown): never {
+export function unusable(error: unknown): never {
   throw new RescueError(
     'RescueFailed',
     `Cannot use the state directory: ${messageOf(error)}.`,

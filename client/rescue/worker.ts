@@ -14,15 +14,17 @@ import type { RealCluster } from '../../worker/config/inventory.ts';
 import type { ChangeGuard } from '../../worker/interceptors/before-changes.ts';
 import { withLocalServer } from '../../worker/local-server/dev.ts';
 import { createLogger } from '../../worker/logger.ts';
+import type { Encryption } from './encryption/encryption.ts';
 import type { HeldLock } from './lock.ts';
 import type { DiscoveredCluster } from './session.ts';
 import { prepareSnapshotStorage } from './snapshots.ts';
-import type { RescueRecord, RescueState } from './state.ts';
+import { databaseOf, receiptDirectoryOf, type RescueRecord, type RescueState } from './state.ts';
 
 export interface WorkerRequest {
   cluster: DiscoveredCluster;
   state: RescueState;
   lock: HeldLock;
+  encryption: Encryption;
   approver: string;
   /** Overrides how long the runbooks wait to confirm that an etcd fault is not transient. */
   confirmationWaitMs?: number | undefined;
@@ -44,7 +46,7 @@ export async function withRescueWorker<T>(
   request: WorkerRequest,
   work: (server: RescueServer) => Promise<T>,
 ): Promise<T> {
-  const { cluster, state, lock, progress, signal } = request;
+  const { cluster, state, lock, encryption, progress, signal } = request;
   await using keys = await mkdtempDisposable(join(tmpdir(), 'cpr-rescue-'));
   const [signingKey, allowedSigners] = [join(keys.path, 'key'), join(keys.path, 'allowed-signers')];
   await mustRun(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', signingKey]);
@@ -57,11 +59,17 @@ export async function withRescueWorker<T>(
   };
   // An activity may run several scripts, and the machine may sleep between them.
   cluster.session.beforeChange = () => lock.confirm();
+  // The database of 0.4.0 is deleted, but a later run must still take over the pauses that its runs left behind.
+  cluster.session.hasRunEnded = (runId) => hasRunEnded(state.record, runId);
   const options = {
     inventory,
     activities: createActivities(inventory, { beforeChange: guardChanges(request) }),
     logger: createLogger({ destination: join(state.directory, 'worker.log') }),
-    dbFile: join(state.directory, 'temporal.db'),
+    dbFile: databaseOf(state),
+    dataConverter: encryption.dataConverter,
+    beforeWorker: encryption.migrate,
+    // The next command has another signing key, so it relies on the receipts of this one.
+    receiptDirectory: receiptDirectoryOf(state),
     headless: true,
     shutdownGraceMs: 1000,
     progress,
@@ -88,15 +96,15 @@ async function entryFor(
 }
 
 /**
- * Checks each change against the locally recorded approvals. The run's state in Temporal cannot be trusted,
- * because the embedded server has no authentication.
+ * Checks each change against the local record. The worker's receipts prove that a plan was approved, but only the
+ * record knows that its repair was discarded or taken over since.
  */
 export function guardChanges({
   state,
   lock,
   isDryRun,
   signal,
-}: Omit<WorkerRequest, 'cluster' | 'approver' | 'progress'>): ChangeGuard['beforeChange'] {
+}: Pick<WorkerRequest, 'state' | 'lock' | 'isDryRun' | 'signal'>): ChangeGuard['beforeChange'] {
   return async (cluster) => {
     const { info, cancelled } = Context.current();
     // Wait until the worker stops and cancels this attempt, which returns the attempt to Temporal.
@@ -105,6 +113,13 @@ export function guardChanges({
       throw failure('PreconditionFailed', 'this run was not approved in this rescue');
     await lock.confirm();
   };
+}
+
+export function hasRunEnded(
+  { approved, isRepairing }: Pick<RescueRecord, 'approved' | 'isRepairing'>,
+  runId: string,
+): boolean {
+  return (isRepairing ? approved.slice(0, -1) : approved).some((id) => nodeRunId(id) === runId);
 }
 
 function isApprovedRepair({ approved, isRepairing }: RescueRecord, { workflowExecution }: Info): boolean {

@@ -118,7 +118,12 @@ export function createRemediatorActivities(registry: ClusterRegistry) {
   const onCluster = bindToCluster(registry);
   return {
     pauseRemediators: onCluster((session, { cluster, pins }: PauseInput) =>
-      pauseRemediators(session, pins, (run) => isRecoveryOver(cluster, run)),
+      pauseRemediators(
+        session,
+        pins,
+        async (run) =>
+          session.cluster.session?.hasRunEnded?.(run) === true || (await isRecoveryOver(cluster, run)),
+      ),
     ),
     resumeRemediators: onCluster((session, { pins }: PauseInput) => resumeRemediators(session, pins)),
   };

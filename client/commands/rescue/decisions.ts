@@ -31,8 +31,9 @@ export async function decideOnPlan(
   const { context, options, state: stored } = rescue;
   const { plan, digest = '', cluster } = state;
   // The run has changed nothing, so no repair is in progress. The state may still record one if an earlier
-  // approval did not reach the run, or if the plan has changed since.
-  if (!mayHaveMadeChanges(state)) await stored.update({ isRepairing: false });
+  // approval did not reach the run, or if the plan has changed since. A request that continues the run is
+  // different: the run cannot plan again, so the next command must resume it.
+  if (!mayHaveMadeChanges(state) && !state.gate?.continuesRun) await stored.update({ isRepairing: false });
   const view = viewOf(context);
   const details = view.wide ? '' : renderIrreversible(state, view);
   const { digest: quoted, dryRun } = options;

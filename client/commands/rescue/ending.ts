@@ -119,6 +119,8 @@ function renderNextStep({ context, advice, runs, state }: Rescue, pendingDigest:
     // The options that select a plan apply only to the first run.
     const command = runs.length === 1 ? advice.planCommand : advice.command;
     const digest = pendingDigest.slice(0, SHORT_DIGEST);
+    if (state.record.isRepairing)
+      return `${wrapKeepingCode(describeUnfinishedRepair(advice))}\nIt needs a new approval. To approve the rest of exactly this plan:\n  ${advice.resumeCommand} --digest ${digest}`;
     return `This plan was not executed. To approve exactly this plan:\n  ${command} --digest ${digest}`;
   }
   if (state.record.isRepairing) return wrapKeepingCode(describeUnfinishedRepair(advice));

@@ -1,6 +1,9 @@
 import { messageOf } from '../../../domain/text.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
+import { wrap } from '../../render/text.ts';
+import { openEncryption } from '../../rescue/encryption/encryption.ts';
+import { deletePlainRunsIfFinished } from '../../rescue/encryption/plain-database.ts';
 import type { HeldLock } from '../../rescue/lock.ts';
 import { type RescueServer, withRescueWorker } from '../../rescue/worker.ts';
 import { connect, type Session } from '../../temporal/connection/connect.ts';
@@ -24,6 +27,8 @@ export interface Engine {
  */
 const ownWorkerWait = { forMs: 60_000, everyMs: 250 };
 
+const plainRunsWarning = 'Until this rescue is finished, other local users can read its runs of cpr 0.4.0.';
+
 /** Starts the embedded Temporal server and worker, and runs `work`. Aborts `stop` if the server exits. */
 export async function withEngine(
   rescue: Rescue,
@@ -33,10 +38,13 @@ export async function withEngine(
 ): Promise<void> {
   const { context, cluster, state, options } = rescue;
   const { signal } = context.io;
+  const encryption = await openEncryption(state);
+  if (encryption.hasPlainRuns) printNote(context, wrap(plainRunsWarning));
   const request = {
     cluster,
     state,
     lock,
+    encryption,
     approver: claimedName(context),
     signal,
     confirmationWaitMs: options.confirmationWait,
@@ -46,7 +54,8 @@ export async function withEngine(
   let working: Promise<void> | undefined;
   const connected = async ({ address, signer }: RescueServer) => {
     // The user's Temporal profile must not apply.
-    const session = await connect({ address, env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' } });
+    const env = { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' };
+    const session = await connect({ address, env, dataConverter: encryption.dataConverter });
     const gateway = gatewayOf(session, ownWorkerWait);
     printNote(context, '');
     await work({ gateway, client: session.client, signer, lock }).finally(() => gateway.close());
@@ -71,4 +80,5 @@ export async function withEngine(
     signal.throwIfAborted();
   }
   await working;
+  await deletePlainRunsIfFinished(state);
 }
