@@ -4,6 +4,7 @@ import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { terminalProgress } from '../lib/progress.ts';
 import { parseDuration } from '../worker/config/schema/duration.ts';
 import { resolveTemporalBinary } from '../worker/local-server/binary.ts';
+import { approvalsTable, measureApprovals } from './bench/approvals.ts';
 import { measureArchives } from './bench/archive.ts';
 import { backupTable, measureBackups } from './bench/backup.ts';
 import { measureChecks } from './bench/checks.ts';
@@ -49,7 +50,7 @@ const { values, positionals } = parseArgs({
   },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|reference|replacement|rebuild|start|checks|fleet|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|reference|replacement|rebuild|start|approvals|checks|fleet|archive] [-- -o json]
 
 service [RUNBOOK...]: On three kubeadm masters and then on one, time each runbook from its approval until clients
 are served again, against a script. Reports the medians of three. A running lab limits it to the runbooks for its size.
@@ -87,6 +88,9 @@ diagnosis.
 
 replacement, rebuild: Reinstall one of three kubeadm masters, or the only one. Bring it back with a script of the
 manual steps and with \`cpr rescue\`, and time each until it serves. Reports medians of three.
+
+approvals: Let 20 runs on practice clusters recheck their plans for the equivalent of an hour, and kill their
+worker. Time a new worker until it has continued them all, and its verification of each approval. Needs no lab.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
@@ -126,6 +130,11 @@ const signal = abortOnInterrupt(() => log('Stopping and cleaning up.'));
 process.on('uncaughtExceptionMonitor', () => signal.aborted && process.exit(130));
 if (positionals[0] === 'archive') {
   printArchives(values.output, await measureArchives({ say: log, signal }));
+  process.exit(0);
+}
+if (positionals[0] === 'approvals') {
+  const times = await measureApprovals(log, signal);
+  console.log(values.output === 'json' ? JSON.stringify(times, null, 2) : `\n${approvalsTable(times)}`);
   process.exit(0);
 }
 if (positionals[0] === 'checks') {

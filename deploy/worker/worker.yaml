@@ -144,6 +144,9 @@ spec:
             requests:
               cpu: 100m
               memory: 512Mi
+          env:
+            - name: XDG_STATE_HOME
+              value: /var/lib/cpr/.state
           # Only readiness depends on Temporal, because a restart cannot fix its outage.
           startupProbe:
             httpGet: { path: /livez, port: metrics }

@@ -13,7 +13,7 @@ export function adviceDuringRun(cluster: string): string {
  * Whether a finding's own advice is unsafe during a run. A run stops members and moves their data, which looks like a
  * loss. Advice about other faults, such as a full disk, may be what the run needs in order to continue.
  */
-export function mayBeCausedByRun({ code, remedy }: Finding): boolean {
+function mayBeCausedByRun({ code, remedy }: Finding): boolean {
   return 'runbook' in remedy || code.startsWith('Etcd') || code === 'MasterReset';
 }
 
@@ -24,4 +24,8 @@ export function duringRun(findings: readonly Finding[], cluster: string): Findin
     const { commands: _commands, commandsOn: _commandsOn, ...rest } = finding;
     return { ...rest, fix: adviceDuringRun(cluster) };
   });
+}
+
+export function hasAdviceReplaced(check: { duringRun?: string }, finding: Finding): boolean {
+  return check.duringRun !== undefined && mayBeCausedByRun(finding);
 }

@@ -119,7 +119,7 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
     sentence: `${wait}: ${afterColon(problem)}`,
     details: [
       drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
-      plain((gate && describeRepeatedRequest(gate)) ?? '', 600),
+      plain(describeRepeatedRequest(gate), 600),
       approvers.length > 0 ? `Approved so far by ${approvers.join(', ')}.` : '',
       planned && `Plan: ${planned}`,
       impact,

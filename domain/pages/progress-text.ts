@@ -12,7 +12,7 @@ export function currentStepOf({ plan, steps, outcome }: RunState): string | unde
   return step && `step ${index + 1} of ${steps.length} (${plan ? titleOf(plan, step.id) : step.id})`;
 }
 
-export function describePointOfNoReturn({ plan, pastPointOfNoReturn: past }: RunState): string {
+function describePointOfNoReturn({ plan, pastPointOfNoReturn: past }: RunState): string {
   if (past) return `The point of no return was passed at ${clock(past.at)} UTC.`;
   return plan?.steps.some(({ pointOfNoReturn }) => pointOfNoReturn)
     ? 'The point of no return has not been passed.'
@@ -26,11 +26,9 @@ export function describeProgress(state: RunState): string | undefined {
 }
 
 /** Why a run asks for an approval that it already had. */
-export function describeRepeatedRequest({
-  askedAgainBecause,
-  continuesRun,
-}: ApprovalRequest): string | undefined {
-  if (askedAgainBecause === undefined) return undefined;
+export function describeRepeatedRequest(request: ApprovalRequest | undefined): string {
+  const { askedAgainBecause, continuesRun } = request ?? {};
+  if (askedAgainBecause === undefined) return '';
   const reason = `A new approval is needed: ${askedAgainBecause}.`;
   return continuesRun
     ? `${reason} The plan is partly executed, and continues where it stopped. Without the approval, the step waits for a decision.`

@@ -31,6 +31,13 @@ const starts: Record<Disruption['kind'], Start> = {
     await workers.at(-1)!.kill();
     return startWorker;
   },
+  async 'second-fault'(site, node) {
+    await site.workers.at(-1)!.kill();
+    const powerOn = await starts.reboot(site, node);
+    // The master stays off while the new worker resumes the run.
+    await site.startWorker();
+    return powerOn;
+  },
   async 'kill-temporal'({ fixture: { temporal } }) {
     await temporal.killServer();
     return () => temporal.startServerAgain();
@@ -70,7 +77,7 @@ const starts: Record<Disruption['kind'], Start> = {
 
 /** These can take a master's etcd member and API server down. */
 export function affectsMachine({ kind }: Pick<Disruption, 'kind'>): boolean {
-  return ['partition', 'reboot', 'fill-disk'].includes(kind);
+  return ['partition', 'reboot', 'fill-disk', 'second-fault'].includes(kind);
 }
 
 /** Disrupts the run that is about to be approved. Undefined if it stops before the chosen step. */

@@ -3,7 +3,7 @@ import { predictableFaultsOf } from '../../lab/faults/index.ts';
 import { MASTERS } from '../../lab/settings.ts';
 import { KUBERNETES_MINORS, type KubernetesMinor } from '../../lib/lab-variants.ts';
 
-export const DISRUPTIONS = [
+const DRAWN_DISRUPTIONS = [
   'kill-worker',
   'kill-temporal',
   'cut-ssh',
@@ -12,6 +12,9 @@ export const DISRUPTIONS = [
   'fill-disk',
   'abort',
 ] as const;
+
+/** `second-fault` kills the worker, and another master loses power while the worker is down. */
+export const DISRUPTIONS = [...DRAWN_DISRUPTIONS, 'second-fault'] as const;
 
 export interface Disruption {
   kind: (typeof DISRUPTIONS)[number];
@@ -97,19 +100,25 @@ export function scheduleOf(seed: number): Schedule {
     return length === 1 || canCombine(faults[0]!, faults[1]!) ? faults : drawFaults();
   };
   const faults = drawFaults();
+  const disruption: Disruption = {
+    kind: pick(DRAWN_DISRUPTIONS),
+    // The master under repair is the more interesting target.
+    node: pick([faults[0]!.node, pick(nodes)]),
+    position: random(),
+    delayMs: pick([0, 200, 500, 1000]),
+    seconds: pick([3, 10, 30]),
+  };
+  // Drawn last, so that a seed's faults stay the same when a kind is added.
+  if (masters === 3 && disruption.kind.startsWith('kill-') && random() < 0.5) {
+    disruption.kind = 'second-fault';
+    disruption.node = pick(nodes.filter((node) => node !== faults[0]!.node));
+  }
   return {
     seed,
     kubernetes: KUBERNETES_MINORS[block % KUBERNETES_MINORS.length]!,
     masters,
     faults,
-    disruption: {
-      kind: pick(DISRUPTIONS),
-      // The master under repair is the more interesting target.
-      node: pick([faults[0]!.node, pick(nodes)]),
-      position: random(),
-      delayMs: pick([0, 200, 500, 1000]),
-      seconds: pick([3, 10, 30]),
-    },
+    disruption,
   };
 }
 

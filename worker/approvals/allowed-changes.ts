@@ -62,7 +62,6 @@ function listed(changes: Changes = {}): AllowedChange[] {
  */
 function firstCallOf(action: Action['run'] | undefined, name: string): AllowedChange[] {
   const calls: AllowedChange[] = [];
-  const pending = () => new Promise<never>(() => {});
   const recorder = (activity: string) => (input: unknown) => {
     calls.push({ activity, input });
     return pending();
@@ -89,4 +88,8 @@ function firstCallOf(action: Action['run'] | undefined, name: string): AllowedCh
   };
   (async () => await action?.(step))().catch(() => {});
   return calls;
+}
+
+function pending(): Promise<never> {
+  return new Promise(() => {});
 }

@@ -15,7 +15,7 @@ export function watchdogIds({ cluster, pins: { runId } }: Plan): string[] {
   return [guardWorkflowId(cluster, runId), replacedMasterGuardId(cluster, runId)];
 }
 
-export function isWatchdog(cluster: string, workflowId: string): boolean {
+function isWatchdog(cluster: string, workflowId: string): boolean {
   return [guardWorkflowId, replacedMasterGuardId].some((idOf) => workflowId.startsWith(idOf(cluster, '')));
 }
 

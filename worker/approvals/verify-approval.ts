@@ -1,5 +1,6 @@
-import { type Client, isGrpcServiceError, type WorkflowExecutionDescription } from '@temporalio/client';
+import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
 import { verifySignature } from '../../activities/engine/approve/verify.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { describeRun } from '../../domain/approvals/pause-reading.ts';
 import { clockToleranceMs, type VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
 import { standingApprovals } from '../../domain/approvals/standing-approvals.ts';
@@ -91,7 +92,7 @@ async function checkResponses(
 }
 
 function undefinedIfNotFound(error: unknown): undefined {
-  if (!isGrpcServiceError(error) || error.code !== GRPC_NOT_FOUND) throw error;
+  if (fieldsOf(error)?.['code'] !== GRPC_NOT_FOUND) throw error;
 }
 
 const GRPC_NOT_FOUND = 5;

@@ -10,7 +10,7 @@ import { cleanup } from '../../domain/runbooks/cleanup/runbook.ts';
 import { observerOf } from '../engine/observe/observe-run.ts';
 import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import type { StepContext } from '../engine/procedure.ts';
-import { now, type Run } from '../engine/run.ts';
+import type { Run } from '../engine/run.ts';
 import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { overrideActivities } from '../temporal/override-activities.ts';
 

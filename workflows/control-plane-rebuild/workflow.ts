@@ -5,7 +5,6 @@ import { abortMeans, type RebuildStepId } from '../../domain/runbooks/control-pl
 import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import { type Procedure, upTo, waitsUpTo } from '../engine/procedure.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
-import { now } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 
 /** Turns a blank machine into the control plane, from a backup. Started by `cpr rescue --from`. */

@@ -21,9 +21,9 @@ const example = '{"cluster":"prod-eu-1"}';
  * cluster's lock: with any other ID, two runs could change one control plane.
  */
 export function readRequest(input: unknown, workflowId: string): RecoveryRequest {
-  const fields = fieldsOf(input) ?? {};
+  const fields: Record<string, unknown> = { requester: 'web-ui', ...fieldsOf(input) };
   const cluster = nameIn(fields, 'cluster');
-  const requester = fields['requester'] === undefined ? 'web-ui' : nameIn(fields, 'requester');
+  const requester = nameIn(fields, 'requester');
   if (workflowId !== recoveryWorkflowId(cluster)) {
     throw invalidRequest(
       `expected the workflow ID ${recoveryWorkflowId(cluster)}, got ${workflowId}: the ID is the cluster's lock`,

@@ -3,7 +3,6 @@ import type { QuorumDecision } from '../../domain/runbooks/etcd-quorum-restore/d
 import { highestRevision } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { etcdQuorumRestore } from '../../domain/runbooks/etcd-quorum-restore/runbook.ts';
 import { type Observer, readSettings } from '../engine/observe/observer.ts';
-import { now } from '../engine/run.ts';
 
 interface Memory {
   /** The first observation without quorum. */

@@ -10,7 +10,7 @@ import { etcdRecovery } from '../../domain/runbooks/etcd-recovery/runbook.ts';
 import type { Pace } from '../engine/definition.ts';
 import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import type { ActivityCalls, StepContext } from '../engine/procedure.ts';
-import { now, reportApiRoute } from '../engine/run.ts';
+import { reportApiRoute } from '../engine/run.ts';
 
 /** State from earlier observations that later observations and steps need. */
 export interface Memory {
@@ -24,7 +24,7 @@ export interface Memory {
 }
 
 /** A fault counts only if consecutive observations show it. An observation without the fault resets the timer. */
-export async function observeEtcd(
+async function observeEtcd(
   reads: ActivityCalls,
   { cluster, memory, note }: { cluster: string; memory: Memory; note: string },
 ): Promise<EtcdObservation> {

@@ -8,7 +8,7 @@ import { holdWhilePaused } from '../engine/execute/hold.ts';
 import { observerOf } from '../engine/observe/observe-run.ts';
 import { type Observer, readSettings } from '../engine/observe/observer.ts';
 import { stepFailure, type StepOptions } from '../engine/procedure.ts';
-import { now, type Run } from '../engine/run.ts';
+import type { Run } from '../engine/run.ts';
 
 export async function observeReplacement(observer: Observer): Promise<Verdict> {
   const { request, runId, reads } = observer;

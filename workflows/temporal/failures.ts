@@ -25,13 +25,7 @@ export function describeFailure(error: unknown): Failure {
     if (cause instanceof TimeoutFailure) timeout ??= cause;
     cause = cause.cause;
   }
-  if (own) {
-    const failure: Failure = { type: own.type ?? 'Error', message: shortened(own.message) };
-    const flags = fieldsOf(own.details?.[0]) ?? {};
-    if (flags['unbegun'] === true) failure.notStarted = true;
-    if (flags['needsRecheck'] === true) failure.needsRecheck = true;
-    return failure;
-  }
+  if (own) return fromApplicationFailure(own);
   if (timeout) {
     return {
       type: `Timeout${timeout.timeoutType}`,
@@ -40,6 +34,15 @@ export function describeFailure(error: unknown): Failure {
   }
   const message = error instanceof TemporalFailure || error instanceof Error ? error.message : String(error);
   return { type: 'Error', message: shortened(message) };
+}
+
+/** The flags are set by the worker's interceptors, and by a run that postpones a step. */
+function fromApplicationFailure({ type, message, details }: ApplicationFailure): Failure {
+  const failure: Failure = { type: type ?? 'Error', message: shortened(message) };
+  const { unbegun, needsRecheck } = fieldsOf(details?.[0]) ?? {};
+  if (unbegun === true) failure.notStarted = true;
+  if (needsRecheck === true) failure.needsRecheck = true;
+  return failure;
 }
 
 /** Fails a workflow that was started with invalid input. */

@@ -35,7 +35,6 @@ export function interruptionsIn(events: readonly HistoryEvent[]): Interruption[]
       : to - from > (isNewWorker ? RESTART_MS : DELAY_MS);
     if (isInterrupted) periods.push({ from, to });
   }
-  const iso = (time: number) => new Date(time).toISOString();
   return merged(periods)
     .slice(-MAX_INTERRUPTIONS)
     .map(({ from, to }) => ({ from: iso(from), to: iso(to) }));
@@ -57,4 +56,8 @@ function merged(periods: { from: number; to: number }[]) {
 
 function timeOf({ eventTime }: HistoryEvent): number {
   return Number(eventTime?.seconds) * 1000 + Math.floor((eventTime?.nanos ?? 0) / 1e6);
+}
+
+function iso(time: number): string {
+  return new Date(time).toISOString();
 }

@@ -4,7 +4,7 @@ import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes
 import {
   adviceDuringRun,
   describeDuringRun,
-  mayBeCausedByRun,
+  hasAdviceReplaced,
 } from '../../../domain/diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
@@ -133,7 +133,7 @@ export function primaryFault({ findings }: HealthCheckResult, faults: Finding[])
 function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }: View): string {
   const { cluster, recovery, notProposed = '' } = result;
   const { remedy } = first;
-  if (result.duringRun && mayBeCausedByRun(first)) return labeled('Next', adviceDuringRun(cluster), style);
+  if (hasAdviceReplaced(result, first)) return labeled('Next', adviceDuringRun(cluster), style);
   return joinNonEmpty([
     'page' in remedy
       ? labeled('Fix', `${first.fix ?? 'Manual repair required.'} For instructions, run:`, style, [
@@ -176,7 +176,7 @@ function renderOthers(result: DisplayedResult, others: Finding[], { style, isRep
   );
   const hidesCommand = (findings: Finding[]) =>
     result.duringRun
-      ? findings.some(mayBeCausedByRun)
+      ? findings.some((finding) => hasAdviceReplaced(result, finding))
       : isRepairNext && findings.some(({ remedy }) => 'runbook' in remedy);
   return [...byCommand]
     .map(([command, findings]) =>

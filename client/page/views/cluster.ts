@@ -38,13 +38,17 @@ export function clusterView({ row, runs, isIncomplete }: ClusterDetails, now: nu
     isIncomplete && incompleteNotice,
     pauseNotice(row),
     openRun(row),
-    look?.duringRun !== undefined && notice('during-run', 'warning', describeDuringRun(look.duringRun)),
+    duringRunNotice(row),
     look && findingSections(look, row, now),
     look && overviewSection(look, now, { isOutdated: noWorker || health === 'unknown' }),
     (look !== undefined || !isIncomplete) && healthCheck(row, now),
     runs && recentRuns(runs, now),
   ];
   return { title: `${cluster}: ${outage ?? health}`, sections, refreshMs: REFRESH_MS };
+}
+
+function duringRunNotice({ look }: StatusRow): Content {
+  return look?.duringRun && notice('during-run', 'warning', describeDuringRun(look.duringRun));
 }
 
 function pauseNotice({ brake }: StatusRow): Content {

@@ -131,7 +131,7 @@ function item(row: StatusRow, now: number): Html {
   const since = startOfFault(row);
   const quorum = health === 'unknown' ? undefined : look?.overview?.quorum;
   const notes = [
-    look?.duringRun !== undefined && html`<small>Seen during ${look.duringRun}</small>`,
+    duringRunNote(row),
     schedule?.paused === true && html`<small>Health checks are paused</small>`,
     brake.state !== 'off' && html`<small>Recoveries are paused</small>`,
   ];
@@ -149,6 +149,10 @@ function item(row: StatusRow, now: number): Html {
     <th scope="row"><a id="cluster-${cluster}" href="${approvalLink('', { cluster })}">${cluster}</a></th>
     ${cells.map(([name, content]) => html`<td class="${name}">${content}</td>`)}
   </tr>`;
+}
+
+function duringRunNote({ look }: StatusRow): Content {
+  return look?.duringRun && html`<small>Seen during ${look.duringRun}</small>`;
 }
 
 function runLink({ cluster, run, storedState, state = storedState }: StatusRow): Content {

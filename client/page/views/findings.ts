@@ -1,6 +1,6 @@
 import { wasNotInspected } from '../../../domain/cluster/cost.ts';
 import { isCause, isCausedBy } from '../../../domain/diagnosis/causes/causes.ts';
-import { adviceDuringRun, mayBeCausedByRun } from '../../../domain/diagnosis/during-run.ts';
+import { adviceDuringRun, hasAdviceReplaced } from '../../../domain/diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import type { Change } from '../../../domain/diagnosis/what-changed.ts';
 import { evidenceTable } from '../../../domain/pages/parts.ts';
@@ -49,7 +49,7 @@ export function findingSections(check: HealthCheckResult, row: StatusRow, now: n
         ${fact('What changed', index === 0 && changes(check, now))}
         ${fact('Next step', nextStep(fault, check, row, now))}
       </dl>
-      ${'page' in fault.remedy && !(check.duringRun && mayBeCausedByRun(fault)) && instructions(id, fault)}
+      ${'page' in fault.remedy && !hasAdviceReplaced(check, fault) && instructions(id, fault)}
       ${evidence !== '' && folded(`${id}-evidence`, 'Evidence', markdown(evidence))}
     </section>`;
   });
@@ -76,7 +76,7 @@ function manualSteps({ fix, commands, commandsOn }: Finding, now: number): Conte
 
 function nextStep(fault: Finding, check: HealthCheckResult, { run, state }: StatusRow, now: number): Content {
   const { remedy } = fault;
-  if (check.duringRun && mayBeCausedByRun(fault)) return withCode(adviceDuringRun(check.cluster));
+  if (hasAdviceReplaced(check, fault)) return withCode(adviceDuringRun(check.cluster));
   if ('page' in remedy) return manualSteps(fault, now);
   const purpose = `${remedy.runbook} ${runbookNamed(remedy.runbook)?.purpose ?? 'fixes this'}.`;
   if (run?.status === 'RUNNING') {

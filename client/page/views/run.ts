@@ -105,10 +105,11 @@ function openSections(
       more,
     ];
   if (state.blocked) return [failedStep(state), form, steps, grid, summary(state), more];
-  return [isStalled && stalledAt(state), steps, form, grid, summary(state), more];
+  return [stalledAt(state), steps, form, grid, summary(state), more];
 }
 
 function stalledAt(state: RunState): Content {
+  if (state.storedAt === undefined) return undefined;
   return html`<section id="progress" class="panel">
     <dl class="facts">
       ${fact('Progress', describeProgress(state))} ${fact('Approved by', approvedBy(state))}
@@ -170,7 +171,7 @@ function approvals({ gate }: RunState, now: number): Content {
 
 function changedPlan({ drifts, actedBefore, gate }: RunState): Content {
   const drift = drifts?.at(-1);
-  const repeated = gate && describeRepeatedRequest(gate);
+  const repeated = describeRepeatedRequest(gate);
   return [
     repeated && notice('asked-again', 'warning', repeated),
     actedBefore && notice('acted-before', 'warning', changesBeforeReset),

@@ -76,7 +76,7 @@ export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'sty
   const { plan, gate, digest = '' } = state;
   if (!plan) return '';
   const abort = state.pastPointOfNoReturn ? '' : abortText(plan);
-  const repeated = gate && describeRepeatedRequest(gate);
+  const repeated = describeRepeatedRequest(gate);
   return [
     style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
     '',
@@ -173,7 +173,7 @@ function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResp
 
 /** Why earlier approvals no longer count, and how this plan differs from the previous one. */
 export function renderDrift({ drifts, gate }: RunState, { wide }: View): string[] {
-  const repeated = gate && describeRepeatedRequest(gate);
+  const repeated = describeRepeatedRequest(gate);
   if (repeated) return [wrap(repeated), ''];
   const last = drifts?.at(-1);
   if (!last) return [];

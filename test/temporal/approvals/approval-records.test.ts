@@ -75,10 +75,11 @@ describe("a worker's record of approvals", { concurrency: 6 }, () => {
       { action: { ...action, node: 'master-0' } },
       { scripts: undefined },
     ];
-    for (const result of await rogue.attempt(
-      others.map((other) => ({ ...change, input: { ...change.input, ...other } })),
-    ))
-      assert.match(result, /^ActivityNotAllowed/);
+    for (const other of others)
+      assert.match(
+        (await rogue.attempt([{ ...change, input: { ...change.input, ...other } }]))[0]!,
+        /^ActivityNotAllowed/,
+      );
     const elsewhere = await startRogue(site, 'custom', 'anything');
     assert.match((await elsewhere.attempt([change]))[0]!, /^ActivityNotAllowed/);
     const watchdog = await startRogue(site, 'custom', guardWorkflowId('custom', plan.pins.runId));

@@ -28,7 +28,7 @@ export function serveRestartable(substitutes: Partial<Activities> = {}) {
   const connections: NativeConnection[] = [];
   const running = new Set<RunningWorkers>();
   const { allowedSigners, revoked } = approvers;
-  const { verifyStatement } = createApproveActivities({
+  const approveActivities = createApproveActivities({
     inventory: () => ({ approvers: { allowedSigners, revoked } }),
   });
   let temporal: TestTemporal;
@@ -41,7 +41,7 @@ export function serveRestartable(substitutes: Partial<Activities> = {}) {
       activities: {
         ...simulated(simulators),
         ...temporalActivities,
-        verifyStatement,
+        ...approveActivities,
         ...substitutes,
         ...own,
       },

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { practiceFaults } from '../../../activities/simulator/faults.ts';
+import { nodeIn } from '../../../activities/simulator/state.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import { recoveryWorkflowId } from '../../../domain/run/run.ts';
 import { stateQuery } from '../../../workflows/messages.ts';
@@ -14,7 +15,7 @@ import { serveRestartable } from './restartable-site.ts';
 /**
  * For each step that changes something, another master loses power in two runs. In one, that happens before the step
  * begins. In the other, the worker dies immediately before the step's change, and it happens while the worker is down.
- * Both runs must make the same changes and stop in the same way.
+ * Both runs must refuse the same changes.
  *
  * `separate` selects the steps whose safety check is a separate activity, and `others` the rest.
  */
@@ -28,10 +29,14 @@ export function describeSecondFaults(which: 'separate' | 'others'): void {
       const name = `second-${++clusters}`;
       const simulator = site.host(incident.cluster(name));
       const { cluster } = simulator;
+      let effectsBefore = 0;
       let restarted: Promise<unknown> | undefined;
       const breakAnother = (plan: Plan) => {
         const other = ['master-0', 'master-2'].find((node) => node !== plan.target)!;
-        practiceFaults['node-off'].inject(cluster as never, other);
+        // The kubelet's incidents have no model of etcd.
+        if ('model' in cluster) practiceFaults['node-off'].inject(cluster as never, other);
+        else Object.assign(nodeIn(cluster, other), { sshReachable: false, kubeletActive: false });
+        effectsBefore = cluster.effects.length;
       };
       const wrap = (activity: string) => async (input: never) => {
         const { workflowExecution } = Context.current().info;
@@ -60,9 +65,9 @@ export function describeSecondFaults(which: 'separate' | 'others'): void {
       const recovery = await startRecovery(site.temporal, { cluster: name, ...incident.request }, runbook);
       await site.approve(recovery);
       const { blocked, outcome, plan } = await untilBlockedOrFinished(recovery);
-      const effects = cluster.effects.map((effect) =>
-        effect.replaceAll(plan!.pins.runId, 'RUN').replaceAll(name, 'NAME'),
-      );
+      const effects = cluster.effects
+        .slice(effectsBefore)
+        .map((effect) => effect.replaceAll(plan!.pins.runId, 'RUN').replaceAll(name, 'NAME'));
       if (blocked) await recovery.terminate();
       await restarted;
       await worker.stop();
@@ -97,7 +102,10 @@ export function describeSecondFaults(which: 'separate' | 'others'): void {
               incident,
               once((call) => call.step === step && isMutating(call.activity), true),
             );
-            assert.deepEqual(actual, expected, step);
+            // An interrupted attempt may have made its change, so the run asks a person instead of rolling back.
+            const wasWithdrawn = expected.outcome === 'QuorumLost' && actual.blocked !== undefined;
+            const blocked = { blocked: `${step} PreconditionFailed`, outcome: undefined, effects: [] };
+            assert.deepEqual(actual, wasWithdrawn ? blocked : expected, step);
           }
         });
   });

@@ -4,7 +4,6 @@ import type { Plan } from '../../../domain/run/plan.ts';
 import type { DecisionInput, Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { ActivityCalls, StepOptions } from '../procedure.ts';
-import { now } from '../run.ts';
 import { type Observer, readSettings } from './observer.ts';
 
 /** The part of the decision input that the activity `Detail` supplies. */
