@@ -1,3 +1,4 @@
+import { addressChangesOf } from '../../cluster/host/address-change.ts';
 import type { Blame, Difference } from '../../cluster/host/differences.ts';
 import { type Component, components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
@@ -31,7 +32,10 @@ export function blameOn(
   if (own.length === 0 || chosen.length > 0) return result(chosen, false);
 
   const candidates = all.filter(
-    ({ readBy, choice }) => choice !== 'keep' && readBy.some((program) => mayAffect(program, failing)),
+    (one) =>
+      one.choice !== 'keep' &&
+      one.readBy.some((program) => mayAffect(program, failing)) &&
+      !namesFormerAddress(one, master),
   );
   const errors = errorsOn(master, own, observation);
   const mentioned = candidates.filter((one) => isMentioned(one, errors));
@@ -50,6 +54,16 @@ export function blameOn(
     likely.length > 0 ? withAmbiguity(likely) : mentioned.filter((one) => isReadBy(one, failing)),
     false,
   );
+}
+
+/**
+ * A setting such as the kubelet's `--node-ip` agrees with etcd on an address that the machine no longer has. The machine
+ * has moved, so the setting is not a mistake, although the errors quote its value.
+ */
+function namesFormerAddress({ found, readBy }: Difference, master: MasterObservation): boolean {
+  if (readBy.includes('etcd')) return false;
+  const words = new Set(found.flatMap((line) => [...line.split(/[^\d.]+/), ...line.split(/[^\da-f:]+/i)]));
+  return addressChangesOf(master).some(({ from }) => words.has(from));
 }
 
 /** No program reads the administrator's kubeconfig, so it is only to blame if cpr could not use it. */
