@@ -66,6 +66,7 @@ async function screenshotPlan({
     const page = await browser.openRun(run.workflowId, run.runId);
     await page.metadata('waiting for approval');
     await page.screenshot('run');
+    await browser.screenshotStartForm(cluster, 'KubeletAuthRecovery');
     return { digest: digest.slice(0, SHORT_DIGEST), runId: run.runId };
   } finally {
     await gateway.close();

@@ -88,3 +88,14 @@ it('a check that could not run is not shown as a fault of the cluster', async (t
   assert.match(text, /Unknown could not be inspected .* cpr doctor lab/);
   assert.doesNotMatch(text, /Cause/);
 });
+
+it('a run without a worker shows where it stopped, and offers no decision', async (t) => {
+  const { outcome: _, ...finished } = ended('healed');
+  const steps = finished.steps.map(
+    (step, index) => ({ ...step, state: index === 0 ? 'done' : 'running' }) as const,
+  );
+  const stalled = { ...finished, phase: 'acting' as const, steps, storedAt: ago(5) };
+  const text = await read(t, runPath, { ...withoutWorkers, storedState: async () => stalled });
+  assert.match(text, /Stalled.*At step 2 of/s);
+  assert.doesNotMatch(text, /Abort the recovery/);
+});

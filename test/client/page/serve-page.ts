@@ -107,6 +107,7 @@ function fakeGateway(state: RunState, sent: object[]): Partial<Gateway> {
     recentRuns: async (name) => (name === cluster ? [run] : []),
     checks: async () => new Map(),
     state: async () => state,
+    storedState: async () => undefined,
     // The page only reads the pause state.
     pauses: { read: async () => ({ state: 'off' }) } as unknown as Gateway['pauses'],
     respond: record,

@@ -51,11 +51,12 @@ test('the JSON shown by a waiting run is a valid approval', () => {
   );
 });
 
-test('the approval comes first, and leaves only the name to fill in, and the cluster if a step is irreversible', () => {
+test('the plan comes first, and the approval leaves only the name to fill in, and the cluster if a step is irreversible', () => {
   const state = waitingRun();
   const blanksOf = (risk: 'reversible' | 'irreversible') => {
-    const [, , third = ''] = renderDetails({ ...state, gate: { ...state.gate!, risk } }).split('\n\n');
-    return [...third.matchAll(/"(\w+)": "</g)].map(([, field]) => field);
+    const page = renderDetails({ ...state, gate: { ...state.gate!, risk } });
+    assert.ok(page.indexOf('**Plan:**') < page.indexOf('```json'));
+    return [...page.matchAll(/"(\w+)": "</g)].map(([, field]) => field);
   };
   assert.deepEqual([blanksOf('reversible'), blanksOf('irreversible')], [['by'], ['by', 'cluster']]);
 });

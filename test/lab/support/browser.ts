@@ -25,6 +25,7 @@ export interface RunPage {
 
 export interface Browser extends AsyncDisposable {
   openRun(workflowId: string, runId: string): Promise<RunPage>;
+  screenshotStartForm(cluster: string, runbook: string): Promise<void>;
 }
 
 /** Without the background flags, Chromium contacts Google hosts at startup, which is slow on an isolated network. */
@@ -60,6 +61,18 @@ export async function launchBrowser(uiUrl: string, screenshots: string): Promise
       const page = await chrome.newPage({ viewport: { width: 1400, height: 1100 } });
       await goTo(page, `${base}/user-metadata`);
       return runPage(page, base, screenshots);
+    },
+    async screenshotStartForm(cluster, runbook) {
+      const page = await chrome.newPage({ viewport: { width: 1100, height: 960 } });
+      const form = new URLSearchParams({
+        workflowId: `recovery/${cluster}`,
+        taskQueue: 'runbooks',
+        workflowType: runbook,
+      });
+      await page.goto(`${uiUrl}/namespaces/default/workflows/start-workflow?${form.toString()}`);
+      await page.getByText('Task Queue is Active').waitFor();
+      await page.locator('[role=textbox][data-language=json]').first().fill(`{"cluster": "${cluster}"}`);
+      await page.screenshot({ path: join(screenshots, 'start.png') });
     },
     [Symbol.asyncDispose]: () => chrome.close(),
   };

@@ -10,16 +10,17 @@ export interface WithWorkerOptions {
   inventory?: Inventory;
   /** Defaults to the real workflows. */
   bundle?: WorkflowBundle;
+  receiptDirectory?: string;
 }
 
 /** Serves `runbooks` and the cluster queues in this process while `work` runs, then stops the workers. */
 export async function withWorker<T>(
   { nativeConnection }: Pick<TestTemporal, 'nativeConnection'>,
-  { activities, inventory = testInventory(), bundle }: WithWorkerOptions,
+  { inventory = testInventory(), bundle, ...options }: WithWorkerOptions,
   work: () => Promise<T>,
 ): Promise<T> {
   const workers = await startWorkers({
-    activities,
+    ...options,
     inventory,
     bundle: bundle ?? (await workflowBundle()),
     connection: nativeConnection,

@@ -2,13 +2,16 @@ import { condition } from '@temporalio/workflow';
 import { approvalRequestStateAt } from '../../../domain/approvals/approval.ts';
 import type { Failure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
+import { patchedBefore050 } from '../../temporal/patches.ts';
 import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { enterPhase, logEvent, now, type Run } from '../run.ts';
 import { openApprovalRequest } from './await-approval.ts';
 
 /** The worker verifies every approval itself, and may refuse one that the run has accepted. */
 export function needsNewApproval({ type }: Failure): boolean {
-  return type === 'ApprovalRequired';
+  // During an upgrade, an older workflow may have blocked at this error. The ID is new for each occurrence, so that a
+  // retry of that step can then ask for the approval.
+  return type === 'ApprovalRequired' && patchedBefore050(`new-approval-${Date.now()}`);
 }
 
 /** Closes the approval request, so that the run opens another one, which shows the worker's reason. */

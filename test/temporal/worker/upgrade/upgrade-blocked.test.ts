@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { createApproveActivities } from '../../../../activities/engine/approve/index.ts';
+import type { RunState } from '../../../../domain/run/run.ts';
 import { runbooks } from '../../../../domain/runbooks/index.ts';
 import { simulate, type Simulator } from '../../../activities/simulator/simulator.ts';
 import {
@@ -13,12 +15,14 @@ import {
   unreleasedTypes,
 } from '../../../support/released.ts';
 import { resolveStep, sendResponse, unsignedResponse } from '../../support/approvals/commands.ts';
+import { makeApprovers, signed, signedResponse } from '../../support/approvals/signed-approvals.ts';
 import { incidents } from '../../support/incidents.ts';
 import {
   type Recovery,
   startRecovery,
   untilApprovalRequest,
   untilBlocked,
+  untilState,
 } from '../../support/recoveries.ts';
 import { simulated } from '../../support/served-clusters.ts';
 import { temporalActivities } from '../../support/temporal-activities.ts';
@@ -60,7 +64,19 @@ for (const released of releases)
     let temporal: TestTemporal;
     let directory: string;
     const simulators = new Map<string, Simulator>();
-    const activities = { ...simulated(simulators), ...temporalActivities };
+    const mode = released === 'a11d06fd' ? 'open' : 'signed';
+    const { keys, ...approvers } = makeApprovers();
+    const signatures = createApproveActivities({ inventory: () => ({ approvers }) });
+    const activities = { ...simulated(simulators), ...temporalActivities, ...signatures };
+    const askedAgain: string[] = [];
+
+    async function approve(recovery: Recovery, state: RunState) {
+      for (const by of ['anna', 'ben'].slice(0, state.gate!.votesNeeded))
+        await sendResponse(
+          recovery,
+          mode === 'open' ? unsignedResponse(state.gate!, by) : signedResponse(state, { keys, by }),
+        );
+    }
     let expected: Awaited<ReturnType<typeof resolve>>[];
     let actual: typeof expected;
 
@@ -69,18 +85,31 @@ for (const released of releases)
       const simulator = simulateRelease(incidents[runbook]![incident]!.cluster(name));
       simulators.set(name, simulator);
       simulator.fail(activity, 'PreconditionFailed');
+      simulator.cluster.policy = { ...simulator.cluster.policy, approvals: mode };
       const recovery = await startRecovery(temporal, { cluster: name }, runbook);
-      const { gate } = await untilApprovalRequest(recovery);
-      for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded))
-        await sendResponse(recovery, unsignedResponse(gate!, by));
+      await approve(recovery, await untilApprovalRequest(recovery));
       await untilBlocked(recovery);
       assert.notDeepEqual(simulator.cluster.effects, [], `${runbook} has changed something`);
       return recovery;
     }
 
     async function resolve(recovery: Recovery, index: number) {
-      const { stepId } = (await untilBlocked(recovery)).blocked;
-      await resolveStep(recovery, { stepId, action: cases[index]![3], by: 'grace', reason: 'test' });
+      const blocked = await untilBlocked(recovery);
+      const action = cases[index]![3];
+      const decision =
+        mode === 'open'
+          ? { stepId: blocked.blocked.stepId, action, by: 'anna', reason: 'test' }
+          : signed(blocked, { kind: 'resolveStep', action }, { keys, by: 'anna' });
+      await resolveStep(recovery, decision as never);
+      // A run whose remaining steps only read needs no new approval.
+      const next = await untilState(
+        recovery,
+        ({ phase }) => phase === 'closed' || phase === 'waiting-for-approval',
+      );
+      if (next.phase !== 'closed') {
+        askedAgain.push(next.gate!.askedAgainBecause!);
+        await approve(recovery, next);
+      }
       const { outcome, state } = await recovery.result();
       const { cluster, pins } = state.plan!;
       return {
@@ -108,16 +137,29 @@ for (const released of releases)
         return await blockAll('upgraded');
       });
       for (const [name, { cluster }] of simulators) simulators.set(name, simulate(cluster));
-      actual = await withWorker(temporal, options, () => Promise.all(open.map(resolve)));
+      const inventory = testInventory(names, { ...simulators.get(names[0]!)!.cluster.policy });
+      for (const cluster of Object.values(inventory.clusters)) cluster.approvers = approvers;
+      const receiptDirectory = join(directory, 'approvals');
+      await mkdir(receiptDirectory);
+      // The worker would round this down, to a second in which an approval may have been signed.
+      await writeFile(join(receiptDirectory, 'since'), new Date().toISOString());
+      actual = await withWorker(temporal, { activities, inventory, receiptDirectory }, () =>
+        Promise.all(open.map(resolve)),
+      );
     });
     after(async () => {
       await temporal.close();
       await rm(directory, { recursive: true });
     });
 
+    it(mode === 'open' ? 'needs no new approval' : 'asks for its signed approval again, and says why', () => {
+      assert.equal(askedAgain.length > 0, mode === 'signed');
+      for (const because of askedAgain) assert.match(because, /upgrade from cpr 0\.4\.0/);
+    });
+
     for (const [index, [runbook, , , action]] of cases.entries()) {
       const verb = action === 'abort' ? 'rolls back' : 'finishes';
-      it(`${runbook} ${verb} on this worker as it does on the release, without a new approval`, () => {
+      it(`${runbook} ${verb} on this worker as it does on the release`, () => {
         assert.equal(actual[index]!.status, action === 'abort' ? 'aborted' : 'healed');
         assert.deepEqual(actual[index], expected[index]);
       });
