@@ -1,3 +1,9 @@
 import { describeSecondFaults } from '../temporal/support/second-fault.ts';
 
-describeSecondFaults('separate');
+describeSecondFaults([
+  'new bootstrap token',
+  'local CA',
+  'admin bootstrap',
+  'corrupt data',
+  'another address',
+]);

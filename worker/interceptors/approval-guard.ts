@@ -47,9 +47,11 @@ export function guardApprovalMode(clusters: readonly GuardedCluster[]): Activity
   });
 }
 
-/** A run resumes what it has paused even under `approvals: none`. With signatures, only an approved run may do so. */
+/** These end a run's own work, so a pause and `approvals: none` allow them. They still must not be open to everyone. */
+const concludingActivities: readonly (keyof Activities)[] = ['resumeRemediators', 'proveKubeletServes'];
+
 export function needsSignedApproval(activityType: string): boolean {
-  return needsApproval(activityType) || activityType === ('resumeRemediators' satisfies keyof Activities);
+  return needsApproval(activityType) || concludingActivities.some((name) => name === activityType);
 }
 
 /** Enforces `approvals: signed`: every attempt of a change must be part of a plan whose signatures this worker verified. */

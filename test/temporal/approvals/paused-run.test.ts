@@ -139,9 +139,9 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
       pauseHandle = await pause(recoveries, name);
     };
     simulator.intercept('recordCsrs', async (perform, call) => {
-      if (call > 1) return await perform();
+      if (call > 1 || lost > 0) return await perform();
       misreadsLeft.set(name, 1);
-      if (lost === 0) await pauseNow();
+      await pauseNow();
       return await perform();
     });
     simulator.intercept('restartKubelet', async (perform, call) => {

@@ -6,6 +6,7 @@ import { recoveryWorkflowId } from '../../../domain/run/run.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { allowedChanges, type Caller, isAllowed } from '../../../worker/approvals/allowed-changes.ts';
 import { needsSignedApproval } from '../../../worker/interceptors/approval-guard.ts';
+import { isBlockedByPause } from '../../../worker/interceptors/pause-guard.ts';
 import { unrestrictedFields } from '../../../workflows/engine/procedure.ts';
 import { isMutating } from '../../support/mutating-activities.ts';
 import { type Incident, incidents } from '../support/incidents.ts';
@@ -16,7 +17,7 @@ const cases = Object.entries(incidents).flatMap(([runbook, own]) =>
   Object.entries(own).map(([title, incident]) => ({ runbook: runbook as Runbook, title, incident })),
 );
 const guarded = Object.keys(createActivities({ file: '/nowhere', clusters: {} }))
-  .filter(isMutating)
+  .filter((name) => isMutating(name) || !isBlockedByPause(name))
   .filter(needsSignedApproval);
 /** Has no effect, so that `ran` means that the worker would have made the change. */
 const harmless = Object.fromEntries(guarded.map((name) => [name, async () => ({})]));
@@ -96,55 +97,69 @@ describe('a worker with signed approvals', { concurrency: 8 }, () => {
     return { plan: state.plan!, responses, changes };
   }
 
+  async function attemptWithoutApproval(
+    name: string,
+    plan: Plan,
+    responses: object[],
+    changes: (Change & { caller: Caller })[],
+  ) {
+    const worker = await site.startWorker(name, { activities: harmless });
+    const rogue = await startRogue(site, name);
+    const signedBy = (approved: Plan, fields = {}) =>
+      ['anna', 'ben'].map((by) => rogue.sign(approved, by, fields));
+
+    await rogue.claim(plan, []);
+    assert.deepEqual(typesOf(await rogue.attempt(changes)), ['ApprovalRequired'], 'no approval');
+    await rogue.claim(plan, responses);
+    assert.deepEqual(
+      typesOf(await rogue.attempt(changes)),
+      ['ApprovalRequired'],
+      "the earlier run's approval",
+    );
+    await rogue.claim(
+      plan,
+      signedBy(plan, { cluster: 'other', workflow: 'recovery/other', nonce: `${name}-other` }),
+    );
+    assert.deepEqual(
+      typesOf(await rogue.attempt(changes)),
+      ['ApprovalRequired'],
+      "another cluster's approval",
+    );
+
+    const withoutSteps = { ...plan, steps: [] };
+    await rogue.claim(withoutSteps, signedBy(withoutSteps, { nonce: `${name}-empty` }));
+    assert.deepEqual(
+      typesOf(await rogue.attempt(changes)),
+      ['ActivityNotAllowed'],
+      'a step that is not in the plan',
+    );
+
+    await rogue.claim(plan, signedBy(plan));
+    const altered = changes.map(({ activity, input }) => {
+      const other = [...alterations(input)].findLast(
+        ({ path }) => path[0] !== 'cluster' && !isUnrestricted(activity, path),
+      );
+      return { activity, input: other!.value as Change['input'] };
+    });
+    assert.deepEqual(typesOf(await rogue.attempt(altered)), ['ActivityNotAllowed'], 'changed parameters');
+    const own = changes.filter(({ caller }) => caller === 'run');
+    assert.deepEqual(
+      await rogue.attempt(own),
+      own.map(() => 'ran'),
+      'the approved changes',
+    );
+    await rogue.handle.terminate();
+    await worker.stop();
+  }
+
   for (const [index, { runbook, title, incident }] of cases.entries())
     it(`makes the approved changes of ${runbook} (${title}), and no others`, async () => {
       const name = `signed-${index}`;
       const { plan, responses, changes: all } = await recover(name, runbook, incident);
       const changes = [...new Map(all.map((change) => [change.activity, change])).values()];
-      for (const { activity } of changes) covered.add(activity);
-      const worker = await site.startWorker(name, { activities: harmless });
-      const rogue = await startRogue(site, name);
-      const signedBy = (approved: Plan, fields = {}) =>
-        ['anna', 'ben'].map((by) => rogue.sign(approved, by, fields));
-
-      await rogue.claim(plan, []);
-      assert.deepEqual(typesOf(await rogue.attempt(changes)), ['ApprovalRequired'], 'no approval');
-      await rogue.claim(plan, responses);
-      assert.deepEqual(
-        typesOf(await rogue.attempt(changes)),
-        ['ApprovalRequired'],
-        "the earlier run's approval",
-      );
-      await rogue.claim(
-        plan,
-        signedBy(plan, { cluster: 'other', workflow: 'recovery/other', nonce: `${name}-other` }),
-      );
-      assert.deepEqual(
-        typesOf(await rogue.attempt(changes)),
-        ['ApprovalRequired'],
-        "another cluster's approval",
-      );
-
-      const withoutSteps = { ...plan, steps: [] };
-      await rogue.claim(withoutSteps, signedBy(withoutSteps, { nonce: `${name}-empty` }));
-      assert.deepEqual(
-        typesOf(await rogue.attempt(changes)),
-        ['ActivityNotAllowed'],
-        'a step that is not in the plan',
-      );
-
-      await rogue.claim(plan, signedBy(plan));
-      const altered = changes.map(({ activity, input }) => {
-        const other = [...alterations(input)].findLast(
-          ({ path }) => path[0] !== 'cluster' && !isUnrestricted(activity, path),
-        );
-        return { activity, input: other!.value as Change['input'] };
-      });
-      assert.deepEqual(typesOf(await rogue.attempt(altered)), ['ActivityNotAllowed'], 'changed parameters');
-      const own = changes.filter(({ caller }) => caller === 'run');
-      assert.deepEqual(typesOf(await rogue.attempt(own)), ['ran'], 'the approved changes');
-      await rogue.handle.terminate();
-      await worker.stop();
+      const untried = changes.filter(({ activity }) => !covered.has(activity));
+      for (const { activity } of untried) covered.add(activity);
+      if (untried.length > 0) await attemptWithoutApproval(name, plan, responses, untried);
 
       for (const { activity, input, caller } of changes) {
         const allowed = allowedChanges(plan, caller);

@@ -1,3 +1,3 @@
 import { describeSecondFaults } from '../support/second-fault.ts';
 
-describeSecondFaults('others');
+describeSecondFaults();

@@ -17,9 +17,9 @@ import { serveRestartable } from './restartable-site.ts';
  * begins. In the other, the worker dies immediately before the step's change, and it happens while the worker is down.
  * Both runs must refuse the same changes.
  *
- * `separate` selects the steps whose safety check is a separate activity, and `others` the rest.
+ * With `only`, it tests just these incidents, and just the steps whose safety check is a separate activity.
  */
-export function describeSecondFaults(which: 'separate' | 'others'): void {
+export function describeSecondFaults(only?: string[]): void {
   describe('a second fault while the worker is down', { concurrency: 10 }, () => {
     const site = serveRestartable();
     let clusters = 0;
@@ -88,10 +88,12 @@ export function describeSecondFaults(which: 'separate' | 'others'): void {
     }
 
     for (const [runbook, own] of Object.entries(incidents) as [Runbook, Record<string, Incident>][])
-      for (const [title, incident] of Object.entries(own).filter(([, { abortAt }]) => !abortAt))
+      for (const [title, incident] of Object.entries(own).filter(
+        ([name, { abortAt }]) => !abortAt && (only?.includes(name) ?? true),
+      ))
         it(`${runbook}: ${title}`, async () => {
           for (const [step, isSeparate] of await stepsOf(runbook, incident)) {
-            if (isSeparate !== (which === 'separate')) continue;
+            if (only && !isSeparate) continue;
             const expected = await run(
               runbook,
               incident,

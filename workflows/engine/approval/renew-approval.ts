@@ -22,7 +22,7 @@ export function requireNewApproval(run: Run, because: string): void {
 }
 
 /**
- * Asks for another approval of a plan that is partly executed, and returns whether it was given. The run cannot plan
+ * Asks for another approval of a plan that is partly executed, and returns whether to try the step again. The run cannot plan
  * again, because the decision would see the unfinished repair as a fault. For the same reason, neither a rejection nor
  * the deadline ends the run.
  */
@@ -33,7 +33,10 @@ export async function renewApproval(run: Run, because: string): Promise<boolean>
   const earlierStop = run.stop;
   requireNewApproval(run, because);
   const request = openApprovalRequest(run, { plan, digest }, true);
-  const isDecided = () => run.stop !== earlierStop || approvalRequestStateAt(request, now()) !== 'open';
+  const { nonce } = request;
+  // After an abort or a reset, the caller's own checks decide what happens next.
+  const isInterrupted = () => run.stop !== earlierStop || request.nonce !== nonce;
+  const isDecided = () => isInterrupted() || approvalRequestStateAt(request, now()) !== 'open';
   const summary = `Waiting for approval of ${request.id}, to continue`;
   const nextWakeMs = () =>
     Math.max(
@@ -46,7 +49,7 @@ export async function renewApproval(run: Run, because: string): Promise<boolean>
   const isApproved = approvalRequestStateAt(request, now()) === 'approved';
   request.closed = isApproved ? 'its plan is being executed' : 'it was not approved';
   // The run goes on to a decision about the step, and only an approved request permits that.
-  if (!isApproved) run.state.gate = earlier;
+  if (!isApproved && request.nonce === nonce) run.state.gate = earlier;
   enterPhase(run, 'acting', `Approval request ${request.id} was ${isApproved ? 'approved' : 'not approved'}`);
-  return isApproved;
+  return isApproved || isInterrupted();
 }
