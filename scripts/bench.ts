@@ -90,7 +90,7 @@ replacement, rebuild: Reinstall one of three kubeadm masters, or the only one. B
 manual steps and with \`cpr rescue\`, and time each until it serves. Reports medians of three.
 
 approvals: Let 20 runs on practice clusters recheck their plans for the equivalent of an hour, and kill their
-worker. Time a new worker until it has continued them all, and its verification of each approval. Needs no lab.
+worker. Time a new worker until they all answer a query, and its verification of each approval. Needs no lab.
 
 checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
 lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.

@@ -100,6 +100,8 @@ async function runbookWorker(options: WorkersOptions, version: string, decide: o
     activities: { ...decide, checkClusterKnown: createClusterCheck(options.inventory) },
     interceptors: { activity: commonGuards() },
     maxCachedWorkflows: 50,
+    // After a restart, every open run is replayed on one thread. With too many at once, all of them would time out.
+    maxConcurrentWorkflowTaskExecutions: 8,
     // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the
     // next run to wake up continues its unfinished work: histories then fail to replay, and a query can crash the
     // worker. Separate contexts cost 1 to 4 MB per cached run. If the SDK removes this setting, check that

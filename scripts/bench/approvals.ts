@@ -25,7 +25,7 @@ const RECHECKS = 60;
 
 /** Times are in milliseconds. */
 export interface ApprovalTimes {
-  /** From the start of a new worker's process until it has continued every waiting run. */
+  /** From the start of a new worker's process until every waiting run answers a query. */
   resume: number;
   bytesPerRecheck: number;
   /** The median time that a worker takes to verify an approval before a run's first change. */
@@ -54,21 +54,18 @@ export async function measureApprovals(
   const first = await start({ BENCH_RECHECK_MS: '500' });
   const runs = await Promise.all(names.map((cluster) => startRecovery(temporal, { cluster })));
   for (const run of runs) await untilApprovalRequest(run);
-  const before = await progressOf(runs[0]!);
-  for (const run of runs)
-    await poll(async () => (await progressOf(run)).rechecks >= RECHECKS, {
-      everyMs: 5000,
-      timeoutMs: 1_800_000,
-      signal,
-    });
+  const sizeOf = async () => (await runs[0]!.describe()).historySize ?? 0;
+  const before = await sizeOf();
+  const waits = { everyMs: 5000, timeoutMs: 1_800_000, signal };
+  for (const run of runs) await poll(async () => (await rechecksOf(run)) >= RECHECKS, waits);
   await first.kill();
-  const after = await progressOf(runs[0]!);
-  const lengths = await Promise.all(runs.map(async (run) => (await run.describe()).historyLength));
+  const bytesPerRecheck = ((await sizeOf()) - before) / (await rechecksOf(runs[0]!));
 
   say('Starting a new worker.');
   const began = performance.now();
   const second = await start();
-  await Promise.all(runs.map((run, index) => untilContinued(run, { after: lengths[index]!, signal })));
+  // A query is answered only after the run has been replayed.
+  await Promise.all(runs.map((run) => untilApprovalRequest(run)));
   const resume = performance.now() - began;
 
   say('Verifying their approvals.');
@@ -86,7 +83,6 @@ export async function measureApprovals(
     if ('refused' in result) throw new Error(result.refused);
     allowedChanges(result.receipt.plan, 'run');
   });
-  const bytesPerRecheck = (after.bytes - before.bytes) / (after.rechecks - before.rechecks);
   return { resume, bytesPerRecheck, verification, call: await medianMs(runs, (run) => run.describe()) };
 }
 
@@ -109,25 +105,11 @@ async function writeInventory(
   return file;
 }
 
-async function progressOf(run: Recovery): Promise<{ rechecks: number; bytes: number }> {
-  const { historyLength, historySize = 0 } = await run.describe();
-  return { rechecks: historyLength / EVENTS_PER_RECHECK - 3, bytes: historySize };
-}
-
-/** A timer and an activity, each with its workflow task. The first plan takes about three times as many. */
-const EVENTS_PER_RECHECK = 11;
-
-/** Waits until the run has been replayed and has scheduled new work. */
-async function untilContinued(
-  run: Recovery,
-  { after, signal }: { after: number; signal: AbortSignal },
-): Promise<void> {
-  const hasContinued = async () => {
-    const { historyLength, raw } = await run.describe();
-    return historyLength > after + 3 && !raw.pendingWorkflowTask && raw.pendingActivities?.length === 0;
-  };
-  if (!(await poll(hasContinued, { everyMs: 500, timeoutMs: 300_000, signal })))
-    throw new Error(`${run.workflowId} did not continue.`);
+async function rechecksOf(run: Recovery): Promise<number> {
+  const { events } = await run.fetchHistory();
+  const attempts = (events ?? []).map((event) => event.activityTaskStartedEventAttributes?.attempt ?? 0);
+  // The first plan takes three activities.
+  return attempts.reduce((sum, count) => sum + count, -3);
 }
 
 async function medianMs(

@@ -128,7 +128,7 @@ async function withoutReplay(
     namespace,
     execution,
   });
-  if (info?.mostRecentWorkerVersionStamp?.buildId === codeId) return 'fine';
+  if (info?.mostRecentWorkerVersionStamp?.buildId?.endsWith(codeId)) return 'fine';
   const bytes = Number(info?.historySizeBytes ?? 0);
   if (bytes <= historyBytes) return undefined;
   return `its history of ${sizeOf(bytes)} is too large to replay at startup`;

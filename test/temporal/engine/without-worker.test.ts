@@ -42,15 +42,15 @@ describe('what Temporal knows about a run', { concurrency: true }, () => {
     assert.equal(check.duringRun, 'KubeletAuthRecovery');
   });
 
-  it('grows by a few kB for each recheck of a waiting plan', async () => {
+  it('grows by less than a kB for each recheck of a waiting plan', async () => {
     const simulator = recoveries.host(brokenCluster('waiting', { reobserveEveryMs: 100 }));
     const recovery = await recoveries.start({ name: 'waiting' });
     await untilApprovalRequest(recovery);
     const rechecks = () => simulator.calls.filter((call) => call === 'observeControlPlane').length;
     const [before, size] = [rechecks(), (await recovery.describe()).historySize!];
-    await untilState(recovery, () => rechecks() >= before + 10);
+    await untilState(recovery, () => rechecks() >= before + 20);
     const growth = (await recovery.describe()).historySize! - size;
-    assert.ok(growth / (rechecks() - before) < 5000, `${growth} bytes`);
+    assert.ok(growth / (rechecks() - before) < 1000, `${growth} bytes`);
     await recovery.terminate();
   });
 

@@ -6,6 +6,7 @@ import { excerpt, shortListOf } from '../../../domain/text.ts';
 import { alertsResolvedSignal } from '../../messages.ts';
 import { type BackgroundTask, startInBackground } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
+import { isSince050 } from '../../temporal/patches.ts';
 import type { Planner } from '../definition.ts';
 import { type AskOrEnd, end, resolved } from '../endings.ts';
 import { observeWhileWaiting } from '../observe/observe-run.ts';
@@ -45,14 +46,20 @@ export function monitorCluster(
       ? seen.digest === digest && rulesChanged(run.policy, plan, request) === undefined
       : seen.kind === 'wait' || seen.reason !== planner.runbook.healthyRefusal;
   const isRecheckRequested = () => run.recheckNow === true && dueAt !== Infinity;
+  // Since 0.5.0, a check that is under way may be waiting to repeat itself.
+  const mayRestart = () => !observation || isSince050();
+  const isDue = () => (isRecheckRequested() && mayRestart()) || (!observation && Date.now() >= dueAt);
   return {
     dueAt: () => (observation ? Infinity : dueAt),
-    hasUpdate: () => (observation ? observation.result !== undefined : isRecheckRequested()),
+    hasUpdate: () => observation?.result !== undefined || (isRecheckRequested() && mayRestart()),
     stop: () => observation?.stop(),
     poll: () => {
-      if (!observation && (Date.now() >= dueAt || isRecheckRequested())) {
+      if (!observation?.result && isDue()) {
         delete run.recheckNow;
-        observation = startInBackground(() => observeWhileWaiting(planner, run, isRoutine));
+        observation?.stop();
+        // After a logged problem, the next good result is news.
+        const expected = { isRoutine, digest: lastLogged === '' ? digest : undefined };
+        observation = startInBackground(() => observeWhileWaiting(planner, run, expected));
       }
       if (!observation?.result) return undefined;
       const { overtaken, text } = interpretResult(observation.result, isRoutine);

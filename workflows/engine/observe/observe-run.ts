@@ -39,19 +39,32 @@ export function observe({ observe: own, memory }: Planner, run: Run): Promise<Ve
 
 /**
  * Like `observe`, for a plan that is waiting for approval. An observation adds about 100 kB to the history, so the
- * worker keeps it, and the run repeats it only if the result matters: `isRoutine` returns false.
+ * worker keeps it, and the run repeats it only if the result matters: `isRoutine` returns false. With `digest`,
+ * one call covers several rechecks, as long as they find that plan.
  */
 export async function observeWhileWaiting(
   planner: Planner,
   run: Run,
-  isRoutine: (verdict: RecheckPlanResult['verdict']) => boolean,
+  {
+    isRoutine,
+    digest,
+  }: { isRoutine: (verdict: RecheckPlanResult['verdict']) => boolean; digest: string | undefined },
 ): Promise<Verdict | RecheckPlanResult['verdict']> {
   if (!isSince050()) return await observe(planner, run);
   const { request, runId } = run;
   const { cluster } = request;
-  const input = { cluster, runbook: planner.runbook.name, request, runId, memory: planner.memory };
+  const input: RecheckPlanInput = {
+    cluster,
+    runbook: planner.runbook.name,
+    request,
+    runId,
+    memory: planner.memory,
+  };
+  if (digest !== undefined) input.repeatWhile = { digest, policy: run.policy };
   const activities = proxyActivities<{ recheckPlan(input: RecheckPlanInput): Promise<RecheckPlanResult> }>({
     ...observeOptions,
+    // Ten minutes of rechecks, and then the usual time for retries.
+    scheduleToCloseTimeout: '20m',
     ...labelled('Recheck the waiting plan'),
     taskQueue: clusterQueue(cluster),
   });

@@ -48,6 +48,8 @@ export interface RecheckPlanInput extends Pick<Observer, 'request' | 'runId'> {
   cluster: string;
   runbook: string;
   memory: object;
+  /** While the result is this plan under this policy, the activity repeats itself a few times before it returns. */
+  repeatWhile?: { digest: string; policy: Policy };
 }
 
 export interface RecheckPlanResult {
