@@ -276,12 +276,13 @@ it('a component that is down during kubeadm upgrade gets the advice to wait', ()
   assert.deepEqual([/Wait for kubeadm/.test(fix!), 'runbook' in remedy], [true, false]);
 });
 
+const moved: Break = (on) => {
+  on.config.addresses = ['10.0.0.21'];
+  on.config.interfaces = [{ name: 'eth0', address: '10.0.0.21', prefixLength: 24 }];
+  on.exit('etcd', 'listen tcp 10.78.0.11:2380: bind: cannot assign requested address');
+};
+
 it('a master that has moved is not blamed for the settings that still name its old address', () => {
-  const moved: Break = (on) => {
-    on.config.addresses = ['10.0.0.21'];
-    on.config.interfaces = [{ name: 'eth0', address: '10.0.0.21', prefixLength: 24 }];
-    on.exit('etcd', 'listen tcp 10.78.0.11:2380: bind: cannot assign requested address');
-  };
   const nodeIp = difference('node-ip', {
     readBy: ['kubelet'],
     reference: 'defaults',

@@ -22,9 +22,9 @@ export function requireNewApproval(run: Run, because: string): void {
 }
 
 /**
- * Asks for another approval of a plan that is partly executed, and returns whether to try the step again. The run cannot plan
- * again, because the decision would see the unfinished repair as a fault. For the same reason, neither a rejection nor
- * the deadline ends the run.
+ * Asks for another approval of a plan that is partly executed, and returns whether to try the step again. The run
+ * cannot plan again, because the decision would see the unfinished repair as a fault. For the same reason, neither a
+ * rejection nor the deadline ends the run.
  */
 export async function renewApproval(run: Run, because: string): Promise<boolean> {
   const { gate: earlier, plan, digest } = run.state;

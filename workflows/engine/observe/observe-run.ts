@@ -37,18 +37,21 @@ export function observe({ observe: own, memory }: Planner, run: Run): Promise<Ve
   return own(observerOf(run), memory);
 }
 
+interface Expected {
+  /** False if the run must act on this result. */
+  isRoutine: (verdict: RecheckPlanResult['verdict']) => boolean;
+  /** If set, one call covers several rechecks, as long as they find this plan. */
+  digest: string | undefined;
+}
+
 /**
- * Like `observe`, for a plan that is waiting for approval. An observation adds about 100 kB to the history, so the
- * worker keeps it, and the run repeats it only if the result matters: `isRoutine` returns false. With `digest`,
- * one call covers several rechecks, as long as they find that plan.
+ * Like `observe`, for a plan that is waiting for approval. An observation would add about 100 kB to the history, so it
+ * stays in the worker. If the result is not routine, the run observes again, which records the evidence.
  */
 export async function observeWhileWaiting(
   planner: Planner,
   run: Run,
-  {
-    isRoutine,
-    digest,
-  }: { isRoutine: (verdict: RecheckPlanResult['verdict']) => boolean; digest: string | undefined },
+  { isRoutine, digest }: Expected,
 ): Promise<Verdict | RecheckPlanResult['verdict']> {
   if (!isSince050()) return await observe(planner, run);
   const { request, runId } = run;
