@@ -57,12 +57,13 @@ export function blameOn(
 }
 
 /**
- * A setting such as the kubelet's `--node-ip` agrees with etcd on an address that the machine no longer has. The machine
- * has moved, so the setting is not a mistake, although the errors quote its value.
+ * Whether the difference results from a move of the machine, although the errors quote its value. Either a setting such
+ * as `--node-ip` still agrees with etcd on the former address, or reverting the setting would bring that address back.
  */
-function namesFormerAddress({ found, readBy }: Difference, master: MasterObservation): boolean {
-  if (readBy.includes('etcd')) return false;
-  const words = new Set(found.flatMap((line) => [...line.split(/[^\d.]+/), ...line.split(/[^\da-f:]+/i)]));
+function namesFormerAddress({ found, expected, readBy }: Difference, master: MasterObservation): boolean {
+  // An address that only etcd's own manifest has may be a typing error.
+  const lines = readBy.includes('etcd') ? expected : [...found, ...expected];
+  const words = new Set(lines.flatMap((line) => [...line.split(/[^\d.]+/), ...line.split(/[^\da-f:]+/i)]));
   return addressChangesOf(master).some(({ from }) => words.has(from));
 }
 

@@ -291,3 +291,12 @@ it('a master that has moved is not blamed for the settings that still name its o
   const { remedy, blamed } = causeOf(moved, nodeIp);
   assert.deepEqual([remedy, blamed], [{ runbook: 'AddressChange', target: 'master-0' }, undefined]);
 });
+
+it('a move that was begun by hand is not reverted to the address that the master no longer has', () => {
+  const edit = altered('advertise-address', {
+    history: 'new',
+    found: ['- --advertise-address=10.0.0.21'],
+    expected: ['- --advertise-address=10.78.0.11'],
+  });
+  assert.equal(causeOf(moved, edit).blamed, undefined);
+});
