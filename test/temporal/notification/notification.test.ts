@@ -165,6 +165,14 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     const { cluster } = recoveries.host(brokenCluster('reset', { notify: ['ops'] }));
     const first = await recoveries.start(cluster);
     await until(() => events('reset').length === 1);
+    // A reset to the task that sent the notification would repeat that task.
+    await until(async () => {
+      const history = (await first.fetchHistory()).events ?? [];
+      const started = history.findLastIndex(
+        (event) => event.startChildWorkflowExecutionInitiatedEventAttributes,
+      );
+      return history.findLastIndex((event) => event.workflowTaskCompletedEventAttributes) > started;
+    });
     const again = await reset(recoveries, first, lastTask);
     await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
     await abort(again);
