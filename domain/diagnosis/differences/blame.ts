@@ -63,7 +63,8 @@ export function blameOn(
 function namesFormerAddress({ found, expected, readBy }: Difference, master: MasterObservation): boolean {
   // An address that only etcd's own manifest has may be a typing error.
   const lines = readBy.includes('etcd') ? expected : [...found, ...expected];
-  const words = new Set(lines.flatMap((line) => [...line.split(/[^\d.]+/), ...line.split(/[^\da-f:]+/i)]));
+  const text = lines.join('\n');
+  const words = new Set([...text.split(/[^\d.]+/), ...text.split(/[^\da-f:]+/i)]);
   return addressChangesOf(master).some(({ from }) => words.has(from));
 }
 
