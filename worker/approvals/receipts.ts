@@ -90,6 +90,7 @@ async function readOrCreateStart(directory: string): Promise<number> {
 async function readFolder(folder: string): Promise<Receipt[]> {
   const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith('.json'));
   const texts = await Promise.all(names.map((name) => readFile(join(folder, name), 'utf8').catch(() => '')));
+  // Only a worker writes these files, and it replaces them atomically, so one that has a plan is a whole receipt.
   return texts.map(jsonFields).filter((fields) => fieldsOf(fields?.['plan'])) as unknown as Receipt[];
 }
 

@@ -1,5 +1,6 @@
 import type { Client, WorkflowExecutionDescription } from '@temporalio/client';
 import { verifySignature } from '../../activities/engine/approve/verify.ts';
+import { firstRunOf } from '../../activities/engine/temporal/executions.ts';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import { describeRun } from '../../domain/approvals/pause-reading.ts';
 import { clockToleranceMs, type VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
@@ -96,10 +97,6 @@ function undefinedIfNotFound(error: unknown): undefined {
 }
 
 const GRPC_NOT_FOUND = 5;
-
-function firstRunOf({ raw, runId }: WorkflowExecutionDescription): string {
-  return raw.workflowExecutionInfo?.firstRunId || runId;
-}
 
 async function verifySignatures(inventory: Inventory, cluster: string, responses: SignedResponse[]) {
   const { approvers } = inventory.clusters[cluster]!;

@@ -34,6 +34,11 @@ export function listRuns(workflowId: string, pageSize?: number): AsyncIterable<W
 }
 
 /** The ID that identifies a recovery on nodes and in objects, derived from the first run in its chain. */
-export function nodeRunIdOf({ raw, runId }: WorkflowExecutionDescription): string {
-  return nodeRunId(raw.workflowExecutionInfo?.firstRunId || runId);
+export function nodeRunIdOf(run: WorkflowExecutionDescription): string {
+  return nodeRunId(firstRunOf(run));
+}
+
+/** The run ID that stays the same across resets. */
+export function firstRunOf({ raw, runId }: WorkflowExecutionDescription): string {
+  return raw.workflowExecutionInfo?.firstRunId || runId;
 }

@@ -39,6 +39,7 @@ function customPlan(cluster: string) {
     pins: { ...shared, actions: { 'prune-master-1': action } },
   };
   const change = { activity: 'runStepScript', input: { ...shared, runbook: 'Prune', action, mode: 'run' } };
+  // The worker reads none of a plan's text, so this one has none.
   return { plan: plan as unknown as Plan, change };
 }
 
