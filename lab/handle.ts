@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '../lib/atomic-file.ts';
-import { type EtcdOperator, hasOperators, type MasterCount, type Platform } from '../lib/lab-variants.ts';
+import { type EtcdOperator, hasOperators, type MasterCount, type Platform, type Runtime } from '../lib/lab-variants.ts';
 import { run, type RunOptions, type RunResult } from '../lib/process.ts';
 import type { Foundations } from './base/foundations.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
@@ -14,16 +14,7 @@ import { isConnected } from './node/network.ts';
 import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
-import {
-  endpointNode,
-  inventoryPath,
-  labSettings,
-  type LabSettings,
-  MASTERS,
-  MORE_MASTERS,
-  NODES,
-  WORKER,
-} from './settings.ts';
+import { endpointNode, INFRA, inventoryPath, labSettings, type LabSettings, MASTERS, MORE_MASTERS, NODES, WORKER } from './settings.ts';
 
 /** A running control plane on this machine. */
 export interface Lab {
@@ -38,6 +29,7 @@ export interface Lab {
   workers: readonly string[];
   /** The platform selected with `cpr lab up --platform`. */
   platform: Platform;
+  runtime: Runtime;
   /** Which etcd operator implementation runs. */
   etcdOperator: EtcdOperator;
   /** "v1.34.4". */
@@ -140,7 +132,11 @@ export function mastersOf(state: LabState | undefined): string[] {
 /** The masters and their load balancer, if they have one. */
 export function nodesOf(state: LabState | undefined): string[] {
   const masters = mastersOf(state);
-  return [...new Set([...masters, endpointNode(masters, state?.customized)])];
+  return [...new Set([...masters, endpointOf(state)])];
+}
+
+function endpointOf(state: LabState | undefined): string {
+  return state?.platform === 'kubeadm' ? endpointNode(mastersOf(state), state.customized) : INFRA;
 }
 
 function workersOf(state: LabState | undefined): string[] {
@@ -164,7 +160,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
   const { foundations, platform, etcdOperator, customized = false } = state;
   const pki = openPki(settings);
   const masters = mastersOf(state);
-  const endpoint = endpointNode(masters, customized);
+  const endpoint = endpointOf(state);
   const sh: Lab['sh'] = (node, argv, options) => inNode(settings, node, argv, options);
   return {
     name: settings.name,
@@ -174,6 +170,7 @@ export function labOf(settings: LabSettings, state: LabState): Lab {
     masters,
     workers: workersOf(state),
     platform,
+    runtime: foundations.runtime ?? 'containerd',
     etcdOperator,
     kubernetesVersion: foundations.kubernetesVersion,
     customized,

@@ -55,7 +55,7 @@ export function addressOf(settings: LabSettings, node: string): string {
   return `${settings.subnet}.${11 + index}`;
 }
 
-/** The node that serves the API endpoint. A single master has a load balancer only if it is customized. */
+/** The node that serves a kubeadm lab's API endpoint. A single master has a load balancer only if it is customized. */
 export function endpointNode(masters: readonly string[], customized = false): string {
   return masters.length === 1 && !customized ? MASTERS[0] : INFRA;
 }

@@ -9,20 +9,10 @@ import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { notReady } from './cluster/api/health.ts';
 import { makePki } from './cluster/certificates/cluster-pki.ts';
-import { install } from './cluster/install.ts';
+import { imagesImported, install } from './cluster/install.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
-import {
-  type Lab,
-  labOf,
-  type LabState,
-  labStatus,
-  mastersOf,
-  nodesOf,
-  openLab,
-  writeAdminKubeconfig,
-  writeState,
-} from './handle.ts';
+import { type Lab, labOf, type LabState, labStatus, mastersOf, nodesOf, openLab, writeAdminKubeconfig, writeState } from './handle.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
 import { customizedFiles, kubeadmFiles } from './kubeadm/files.ts';
 import { installWithKubeadm } from './kubeadm/install.ts';
@@ -35,8 +25,9 @@ import { untilOperatorSettled } from './operator/install.ts';
 import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
-import { labSettings, type LabSettings } from './settings.ts';
+import { INFRA, labSettings, type LabSettings } from './settings.ts';
 import { withWorker } from './worker.ts';
+import { waitUntil } from './host/wait.ts';
 
 export interface UpOptions extends LabVariant {
   progress: Progress;
@@ -92,6 +83,7 @@ export async function labUp(options: UpOptions): Promise<Lab> {
       platform,
       kubernetes,
       addons: options.addons,
+      runtime: options.runtime,
     });
     const state: LabState = {
       phase: 'starting',
@@ -120,6 +112,7 @@ function requireUniqueName(settings: LabSettings): void {
 /** A running lab cannot change its installation, because the old objects would remain. */
 function requireSameLab(running: Lab, wanted: UpOptions): void {
   requireUnchanged('platform', running.platform, wanted.platform);
+  requireUnchanged('the runtime', running.runtime, wanted.runtime);
   requireUnchanged('--masters', String(running.masters.length), wanted.masters?.toString());
   requireUnchanged('Kubernetes', minorOf(running.kubernetesVersion), wanted.kubernetes);
   requireUnchanged('--customized', String(running.customized), wanted.customized?.toString());
@@ -153,7 +146,7 @@ async function start(
   if (delays) changeDelays(settings, delays);
   try {
     await during(progress, 'files for the nodes', () => makeNodes(settings, state));
-    await during(progress, 'nodes booted, SSH reachable', () => boot(settings, nodesOf(state), signal), {
+    await during(progress, 'nodes booted, SSH reachable', () => boot(settings, state, signal), {
       usually: '5 s',
     });
     const installer = state.platform === 'kubeadm' ? installWithKubeadm : installLikeOpenShift;
@@ -192,7 +185,7 @@ async function makeNodes(settings: LabSettings, state: LabState): Promise<void> 
   ]);
   for (const node of nodesOf(state)) {
     const files = pki
-      ? filesOf({ settings, images: foundations, platform }, pki, node)
+      ? filesOf({ settings, images: foundations, platform, masters }, pki, node)
       : kubeadmFiles(settings, node, masters);
     if (state.customized) files.push(...customizedFiles(settings, node, foundations.pauseImage));
     if (diskBytes && masters.includes(node)) await mountDisk(settings, node, diskBytes);
@@ -215,11 +208,17 @@ async function installLikeOpenShift(
 
 async function boot(
   settings: LabSettings,
-  nodes: readonly string[],
+  state: LabState,
   signal: AbortSignal | undefined,
 ): Promise<void> {
+  const nodes = nodesOf(state);
   saveAndRaiseLimits(settings);
   await networkUp(settings);
+  if (state.foundations.runtime === 'cri-o') {
+    // A kubelet that finds the registry empty would back off.
+    await startNode(settings, INFRA);
+    await waitUntil('images in the registry', () => imagesImported(settings, [INFRA]), { withinMs: 300_000, signal });
+  }
   for (const node of nodes) await startNode(settings, node);
   // A supervisor needs a moment before its node can be queried.
   await sleep(500, signal);

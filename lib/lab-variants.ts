@@ -12,7 +12,11 @@ export function hasOperators(platform: Platform): platform is '4.16' | 'main' {
   return platform === '4.16' || platform === 'main';
 }
 
-/** Only the kubeadm lab can have one or five masters. */
+/** With CRI-O, the nodes of an OpenShift lab also have RHCOS's units and files, and pull their images from a registry. */
+export const RUNTIMES = ['containerd', 'cri-o'] as const;
+export type Runtime = (typeof RUNTIMES)[number];
+
+/** Only the kubeadm lab can have five masters. */
 export const MASTER_COUNTS = [1, 3, 5] as const;
 export type MasterCount = (typeof MASTER_COUNTS)[number];
 
@@ -29,6 +33,8 @@ export type EtcdOperator = (typeof ETCD_OPERATORS)[number];
 export interface LabVariant {
   /** Default: `none`. */
   platform?: Platform | undefined;
+  /** Default: containerd. */
+  runtime?: Runtime | undefined;
   /** Default: three. */
   masters?: MasterCount | undefined;
   kubernetes?: KubernetesMinor | undefined;
@@ -50,17 +56,25 @@ export function whyUnsupported(variant: LabVariant): { what: string; next: strin
       `installs Kubernetes ${DEFAULT_KUBERNETES} on one master, without a worker node.`,
     );
   if (addons && !isDefaultVersion) return refusal('--addons', `requires Kubernetes ${DEFAULT_KUBERNETES}.`);
-  return platform === 'kubeadm' ? undefined : whyOnlyKubeadm(variant);
+  return platform === 'kubeadm' ? whyOnlyOpenShift(variant) : whyOnlyKubeadm(variant);
+}
+
+function whyOnlyOpenShift({ runtime }: LabVariant): { what: string; next: string } | undefined {
+  if (runtime !== 'cri-o') return undefined;
+  return {
+    what: '--runtime cri-o is not available with --platform kubeadm.',
+    next: 'Run `cpr lab up --platform main --runtime cri-o`.',
+  };
 }
 
 function whyOnlyKubeadm(variant: LabVariant): { what: string; next: string } | undefined {
   const { masters, kubernetes = DEFAULT_KUBERNETES, customized, addons } = variant;
   if (customized) return refusal('--customized', 'requires --platform kubeadm.');
   if (addons) return refusal('--addons', 'requires --platform kubeadm.');
-  if (masters && masters !== 3)
+  if (masters === 5)
     return refusal(
       `--masters ${masters}`,
-      'requires --platform kubeadm: the OpenShift-like labs have three masters.',
+      'requires --platform kubeadm: the OpenShift-like labs have one or three masters.',
     );
   return kubernetes === DEFAULT_KUBERNETES
     ? undefined

@@ -1,15 +1,9 @@
 import { ensureBuilt } from '../../lib/install/go.ts';
-import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform } from '../../lib/lab-variants.ts';
+import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform, type Runtime } from '../../lib/lab-variants.ts';
 import type { TaskOptions } from '../../lib/progress.ts';
 import { ensureAddons } from '../binaries/addons.ts';
-import { crictlBuild, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
-import {
-  type ChooseSource,
-  ensureKubernetes,
-  fetchSources,
-  type Kubernetes,
-  sourceOfKubernetes,
-} from '../binaries/kubernetes.ts';
+import { crictlBuild, crioBuild, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
+import { type ChooseSource, ensureKubernetes, fetchSources, type Kubernetes, sourceOfKubernetes } from '../binaries/kubernetes.ts';
 import { ensureCommands, LAB_COMMANDS, thisMachine, unsupportedHostReason } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import { RELEASES } from '../kubeadm/releases.ts';
@@ -31,6 +25,8 @@ export interface Foundations extends Images {
   kubernetesVersion: string;
   /** Present if the images include CoreDNS and kube-proxy. */
   corednsVersion?: string;
+  /** Absent for containerd. */
+  runtime?: 'cri-o';
 }
 
 export interface FoundationOptions extends TaskOptions {
@@ -40,17 +36,19 @@ export interface FoundationOptions extends TaskOptions {
   platform?: Platform | undefined;
   kubernetes?: KubernetesMinor | undefined;
   addons?: boolean | undefined;
+  runtime?: Runtime | undefined;
 }
 
 interface Tools {
   toolsDir: string;
   crictlDir: string;
+  crioDir: string | undefined;
   etcdDir: string | undefined;
 }
 
 /** Builds missing artifacts; takes milliseconds if all are cached. Error messages include the fix. */
 export async function ensureFoundations(options: FoundationOptions): Promise<Foundations> {
-  const { progress, platform, chooseSource = (preferred) => preferred ?? 'build' } = options;
+  const { progress, chooseSource = (preferred) => preferred ?? 'build' } = options;
   await ensureCommands(LAB_COMMANDS, progress, options.signal);
   // Some of the checks need those commands.
   const unsupported = unsupportedHostReason(thisMachine());
@@ -60,9 +58,9 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
   let tools: Promise<Tools> | undefined;
   // Compile during the downloads, so that a missing compiler or network is reported in the first minute.
   const [debian, toolDirs, kubernetes] = await together<[string, Tools, Kubernetes]>(options.signal, [
-    (signal) => ensureDebian({ progress, signal }),
+    (signal) => ensureDebian({ progress, signal }, options.runtime),
     (signal) => {
-      tools = ensureTools(platform, minor, { progress, signal });
+      tools = ensureTools(options, minor, { progress, signal });
       return tools;
     },
     async (signal) => {
@@ -83,18 +81,20 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
     binDir: kubernetes.dir,
     kubernetesVersion: kubernetes.version,
     ...images,
+    ...(toolDirs.crioDir && { runtime: 'cri-o' }),
     ...(addons && { corednsVersion: addons.corednsVersion }),
   };
 }
 
 async function ensureTools(
-  platform: Platform | undefined,
+  { platform, runtime }: FoundationOptions,
   minor: KubernetesMinor,
   options: TaskOptions,
 ): Promise<Tools> {
   const etcd = platform === 'main' || platform === 'kubeadm' ? RELEASES[minor].etcd : '3.5';
   return {
     crictlDir: await ensureBuilt(await crictlBuild(), options),
+    crioDir: runtime === 'cri-o' ? await ensureBuilt(await crioBuild(), options) : undefined,
     toolsDir: await ensureBuilt(await toolsBuild(), options),
     etcdDir: etcd === '3.5' ? undefined : await ensureBuilt(await etcdBuild(etcd), options),
   };

@@ -45,13 +45,13 @@ interface ImagesOptions extends TaskOptions {
 
 /** Increment when the image layout changes. The cache key already covers the binaries. */
 const LAYOUT = 'layout-3';
-/** The prefix of all image names. No registry exists. */
+/** The prefix of all image names. Only a lab with CRI-O has a registry of this name. */
 export const REGISTRY = 'lab.local';
 export const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 /** Maps each command to its name in a Go build. */
 const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
 
-/** Packs the image archives from local binaries, because the lab has no registry. */
+/** Packs the image archives from local binaries, because the lab reaches no public registry. */
 export async function ensureImages(options: ImagesOptions): Promise<Images> {
   const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
   const addonDirs = options.addons ? [options.addons.corednsDir, options.addons.kubeProxyDir] : [];

@@ -2,41 +2,52 @@ import { chmod, cp, mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promi
 import { basename, dirname, join, matchesGlob } from 'node:path';
 import { cacheDirectory } from '../../lib/files.ts';
 import { buildOnce, keyOf } from '../../lib/install/cache.ts';
-import type { Platform } from '../../lib/lab-variants.ts';
+import type { Platform, Runtime } from '../../lib/lab-variants.ts';
 import { mustRun } from '../../lib/process.ts';
 import { during, type Step, type TaskOptions } from '../../lib/progress.ts';
 import { aptProxies } from '../host/proxies.ts';
 import { privateApt } from './apt.ts';
+import { CRI_O_PACKAGES, imageFiles, NOT_ON_RHCOS } from '../rhcos/root.ts';
+import { writeTree } from '../node/files.ts';
 import * as recipe from './recipe.ts';
 
 const DEBIAN_BYTES = 1_200_000_000;
 
 /** The base root without lab binaries, so that a new Kubernetes version does not download Debian again. */
-export async function ensureDebian({ progress, signal }: TaskOptions): Promise<string> {
-  const target = join(cacheDirectory(), 'debian', `${recipe.SUITE}-${keyOf(JSON.stringify(recipe))}`);
+export async function ensureDebian(
+  { progress, signal }: TaskOptions,
+  runtime: Runtime = 'containerd',
+): Promise<string> {
+  const packages = runtime === 'cri-o' ? CRI_O_PACKAGES : undefined;
+  const key = keyOf(JSON.stringify(recipe), ...(packages ?? []));
+  const target = join(cacheDirectory(), 'debian', `${recipe.SUITE}-${key}`);
   const what = `the nodes' Debian ${recipe.SUITE} root`;
-  return buildOnce(
-    target,
-    (root) =>
-      during(progress, `Building ${what}`, (step) => buildDebian(root, step, signal), { usually: '1 min' }),
-    { what, progress, signal, needs: DEBIAN_BYTES },
-  );
+  const build = (root: string) =>
+    during(progress, `Building ${what}`, (step) => buildDebian(root, packages ?? recipe.PACKAGES, step, signal), {
+      usually: '1 min',
+    });
+  return buildOnce(target, build, { what, progress, signal, needs: DEBIAN_BYTES });
 }
 
-/** Debian with kubelet, kubectl and crictl, and with kubeadm for that platform. Unchanged files are hard links to the Debian root. */
+/**
+ * Debian with kubelet, kubectl and crictl, and with kubeadm or CRI-O if the lab uses them. Unchanged files are hard links
+ * to the Debian root.
+ */
 export async function ensureBase(
   options: TaskOptions & {
     debian: string;
     binDir: string;
     crictlDir: string;
+    crioDir?: string | undefined;
     platform?: Platform | undefined;
   },
 ): Promise<string> {
-  const { debian, binDir, crictlDir, progress, signal } = options;
+  const { debian, binDir, crictlDir, crioDir, progress, signal } = options;
   const kubeadm = options.platform === 'kubeadm' ? ['kubeadm'] : [];
   // Upstream's packages install into /usr/bin.
-  const bin = options.platform === 'kubeadm' ? 'usr/bin' : 'usr/local/bin';
-  const key = keyOf(basename(debian), basename(binDir), basename(crictlDir), ...kubeadm);
+  const bin = options.platform === 'kubeadm' || crioDir ? 'usr/bin' : 'usr/local/bin';
+  const rhcos = crioDir ? [basename(crioDir), JSON.stringify(imageFiles())] : [];
+  const key = keyOf(basename(debian), basename(binDir), basename(crictlDir), ...kubeadm, ...rhcos);
   const target = join(cacheDirectory(), 'base', `${recipe.SUITE}-${key}`);
   const commands = [
     ...['kubelet', 'kubectl', ...kubeadm].map((name) => join(binDir, name)),
@@ -47,13 +58,20 @@ export async function ensureBase(
     // Real masters have the etcd binaries only in the container image, so node scripts must not find them on the host.
     await removeMatching(root, '/usr/bin/etcd*');
     for (const command of commands) await cp(command, join(root, bin, basename(command)));
+    if (crioDir) await makeLikeRhcos(root, crioDir);
   };
   const what = "the nodes' root with kubelet and tools";
   const assemble = (root: string) => during(progress, `Assembling ${what}`, () => build(root));
   return buildOnce(target, assemble, { what, progress, signal, needs: 300_000_000 });
 }
 
-async function buildDebian(root: string, step: Step, signal?: AbortSignal): Promise<void> {
+async function makeLikeRhcos(root: string, crioDir: string): Promise<void> {
+  for (const path of NOT_ON_RHCOS) await rm(join(root, path), { recursive: true, force: true });
+  await cp(join(crioDir, 'crio'), join(root, 'usr/bin/crio'));
+  writeTree(root, imageFiles());
+}
+
+async function buildDebian(root: string, packages: readonly string[], step: Step, signal?: AbortSignal): Promise<void> {
   // Next to the root, so that the next build cleans up after an interrupted build.
   const work = `${root}.work`;
   try {
@@ -61,7 +79,7 @@ async function buildDebian(root: string, step: Step, signal?: AbortSignal): Prom
     const apt = await privateApt(join(work, 'apt'), recipe.SUITE, signal);
     step.update('fetching mmdebstrap');
     await apt.extract(join(work, 'tools'), ['mmdebstrap']);
-    await mmdebstrap(root, work, apt.sources, step, signal);
+    await mmdebstrap(root, work, apt.sources, step, signal, { variant: 'minbase', packages });
     step.update('configuring');
     await configure(root, signal);
   } catch (error) {
@@ -84,8 +102,8 @@ export async function mmdebstrap(
   work: string,
   sources: string,
   step: Step,
-  signal?: AbortSignal,
-  { variant, packages, env }: PackageSelection = { variant: 'minbase', packages: recipe.PACKAGES },
+  signal: AbortSignal | undefined,
+  { variant, packages, env }: PackageSelection,
 ): Promise<void> {
   const tools = join(work, 'tools', 'usr', 'bin');
   const exclude = recipe.EXCLUDED.map((path) => `--dpkgopt=path-exclude=${path}`);

@@ -7,6 +7,7 @@ import { cachedBuild, type CachedBuild, ensureBuilt, moduleVersion } from '../..
 const KUBERNETES = { '1.34': join(import.meta.dirname, 'kubernetes'), '1.37': join(import.meta.dirname, 'kubernetes-1.37') };
 const TOOLS = join(import.meta.dirname, 'tools');
 const CRICTL = join(import.meta.dirname, 'crictl');
+const CRI_O = join(import.meta.dirname, 'cri-o');
 const ETCD = { '3.6': join(import.meta.dirname, 'etcd'), '3.7': join(import.meta.dirname, 'etcd-3.7') };
 const TEMPORAL_SERVER = join(import.meta.dirname, 'temporal-server');
 
@@ -63,6 +64,19 @@ export async function crictlBuild(): Promise<CachedBuild> {
     packages: ['sigs.k8s.io/cri-tools/cmd/crictl'],
     variables: { 'sigs.k8s.io/cri-tools/pkg/version.Version': version },
     usually: '90 s on 2 cores',
+  });
+}
+
+/** Built without cgo, and therefore without seccomp and SELinux. */
+export async function crioBuild(): Promise<CachedBuild> {
+  const version = await moduleVersion(CRI_O, 'github.com/cri-o/cri-o');
+  return cachedBuild(`cri-o-${version}`, {
+    what: `CRI-O ${version}`,
+    module: CRI_O,
+    packages: ['github.com/cri-o/cri-o/cmd/crio'],
+    variables: {},
+    tags: ['containers_image_openpgp', 'exclude_graphdriver_btrfs'],
+    usually: '2 min on 2 cores',
   });
 }
 

@@ -38,18 +38,15 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   // An API server that has just started may still reject requests, so retry until the work succeeds.
   const repeat = (text: string, work: () => Promise<void>) =>
     wait(text, () => work().then(() => true as const), '2 s');
-  await wait(
-    'container images imported on three masters',
-    () => imagesImported(lab.settings, lab.masters),
-    '10 s',
-  );
-  await wait('etcd: three healthy members', () => etcdHealthy(lab), '10 s');
+  if (lab.runtime === 'containerd')
+    await wait('container images imported', () => imagesImported(lab.settings, lab.masters), '10 s');
+  await wait('etcd members healthy', () => etcdHealthy(lab), '10 s');
   await wait(`API ready behind ${apiIntName(lab.settings)}`, () => apiReady(lab), '15 s');
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
-  await wait('three nodes Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
+  await wait('masters Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
   await repeat('role labels set, etcd bootstrap disabled', () => finishBootstrap(lab));
-  const mirrorPodsReady = restartingLateKubelets(lab, () => missingMirrorPods(lab.api, 3 * PODS_PER_MASTER));
-  await wait('twelve mirror pods Ready', () => approving(lab, mirrorPodsReady), '10 s');
+  const mirrorPodsReady = restartingLateKubelets(lab, () => missingMirrorPods(lab.api, lab.masters.length * PODS_PER_MASTER));
+  await wait('mirror pods Ready', () => approving(lab, mirrorPodsReady), '10 s');
   await wait(
     'kubelet serving certificates approved',
     () => approving(lab, () => unreachableKubelets(lab)),

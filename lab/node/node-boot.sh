@@ -15,6 +15,10 @@ for d in "$R"/var/lib/*; do [ -e "$N/data/${d##*/}" ] || cp -a "$d" "$N/data/"; 
 chmod 755 "$N/data"; mount --bind "$N/data" "$R/var/lib"
 for d in ${OWN_MOUNTS:-containerd kubelet etcd}; do mount --bind "$N/data/$d" "$R/var/lib/$d"; done
 mkdir -p "$R/opt/lab/images"; mount --bind "$IMAGES" "$R/opt/lab/images"; mount -o remount,ro,bind "$R/opt/lab/images"
+if [ -n "${READ_ONLY_USR:-}" ]; then                # as on RHCOS, where only /usr/local is writable
+    mount --bind "$R/usr/local" "$R/usr/local"
+    mount --rbind "$R/usr" "$R/usr"; mount -o remount,ro,bind "$R/usr"
+fi
 
 mount -t proc proc "$R/proc" -o nosuid,nodev,noexec
 # A separate boot ID: journalctl -b and the kubelet use it to detect node reboots.

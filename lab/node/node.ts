@@ -19,6 +19,7 @@ interface NodeParts {
   baseRoot: string;
   imagesDir: string;
   pauseImage: string;
+  runtime?: 'cri-o';
 }
 
 /** Creates a node's directory: its overlay layer, containing `files`, and its supervisor's configuration. */
@@ -32,6 +33,7 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     IMAGES: parts.imagesDir,
     // Both layouts occur in OpenShift, and they differ in where the quarantine directory can be.
     OWN_MOUNTS: node === 'master-1' ? 'containerd kubelet etcd' : 'containerd kubelet',
+    READ_ONLY_USR: parts.runtime === 'cri-o' ? 'yes' : '',
     CGROUP: `${settings.prefix}/${node}`,
   };
   writeTree(dir, [
@@ -48,12 +50,18 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     })),
     { path: 'data/etcd', directory: true, mode: 0o700 },
   ]);
+  const runtime = parts.runtime ? [] : [{ path: 'etc/containerd/config.toml', content: containerdConfig(parts) }];
+  // The node's /var/lib is a mount of its own.
+  const { data = [], upper = [] } = Object.groupBy(files, ({ path }) =>
+    path.startsWith('var/lib/kubelet/') ? 'data' : 'upper',
+  );
+  for (const file of data) writeTree(join(dir, 'data'), [{ ...file, path: file.path.slice('var/lib/'.length) }]);
   writeTree(join(dir, 'upper'), [
     { path: 'etc/hostname', content: `${node}\n` },
     { path: 'etc/machine-id', content: `${randomBytes(16).toString('hex')}\n` },
-    { path: 'etc/containerd/config.toml', content: containerdConfig(parts) },
+    ...runtime,
     ...kernelConfig(),
-    ...files,
+    ...upper,
   ]);
 }
 

@@ -67,7 +67,7 @@ export async function untilOperatorSettled(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   if (!hasOperators(lab.platform) || lab.etcdOperator === 'none') return;
-  const text = 'etcd operator revision rolled out on three masters';
+  const text = 'etcd operator revision rolled out';
   const options = { withinMs: WITHIN_MS, everyMs: 1000, signal, usually: '2 min' };
   await showWaiting(progress, text, () => settled(lab), options);
 }

@@ -62,18 +62,18 @@ async function established(api: Api): Promise<true | string> {
 
 async function makeObjects(lab: Lab, release: string): Promise<void> {
   const now = new Date();
-  const { settings, api, pki } = lab;
+  const { api, pki } = lab;
   const nodes = await listOf(api, '/api/v1/nodes');
   const uids = Object.fromEntries(nodes.map(({ metadata }) => [metadata.name, metadata.uid ?? '']));
   const objects = [
-    ...clusterConfig(settings, release, now),
+    ...clusterConfig(lab, release, now),
     ...clusterOperators(release, now),
-    ...staticPodOperators(),
-    ...machines(settings, uids),
-    ...bareMetalHosts(settings, now),
+    ...staticPodOperators(lab.masters),
+    ...machines(lab, uids),
+    ...bareMetalHosts(lab, now),
     ...remediators(),
     ...etcdInstallation(pki),
-    ...machineConfigPools(now),
+    ...machineConfigPools(lab.masters, now),
   ];
   await Promise.all([
     ...objects.map((object) => put(api, object)),

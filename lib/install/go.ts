@@ -17,6 +17,7 @@ export interface GoBuild {
   packages: readonly string[];
   /** Go linker variables, "import/path.name" to value. */
   variables: Readonly<Record<string, string>>;
+  tags?: readonly string[];
   /** The module that contains the commands, such as "k8s.io/kubernetes@v1.34.4". */
   mainModule?: string;
   /** Disk space needed for `mainModule` and its dependencies, if Go has not downloaded it yet. */
@@ -56,7 +57,7 @@ export async function cachedBuild(
   sources: readonly Uint8Array[] = [],
 ): Promise<CachedBuild> {
   const modules = await Promise.all(['go.mod', 'go.sum'].map((file) => readFile(join(build.module, file))));
-  const key = keyOf(...modules, ...sources, ...build.packages, ...buildFlags(build.variables));
+  const key = keyOf(...modules, ...sources, ...build.packages, ...flagsOf(build));
   return { ...build, dir: join(cacheDirectory(), 'bin', `${name}-${key}`) };
 }
 
@@ -114,7 +115,7 @@ async function compile(
   };
   step.update(total === 0 ? 'linking' : compileProgress(0, total));
   await mkdir(out, { recursive: true });
-  await mustRun(['go', 'build', '-v', ...buildFlags(build.variables), '-o', `${out}/`, ...packages], {
+  await mustRun(['go', 'build', '-v', ...flagsOf(build), '-o', `${out}/`, ...packages], {
     ...options,
     dieWithParent: true,
     onLine: count,
@@ -132,6 +133,14 @@ const COMPILE_FLAGS = ['-mod=readonly', '-buildvcs=false', '-trimpath', '-gcflag
 export function buildFlags(variables: Readonly<Record<string, string>>): string[] {
   const set = Object.entries(variables).map(([name, value]) => `-X ${name}=${value}`);
   return [...COMPILE_FLAGS, '-ldflags', ['-s', '-w', ...set].join(' ')];
+}
+
+function flagsOf(build: GoBuild): string[] {
+  return [...buildFlags(build.variables), ...tagFlags(build)];
+}
+
+function tagFlags({ tags }: GoBuild): string[] {
+  return tags ? [`-tags=${tags.join(',')}`] : [];
 }
 
 /** Returns "compiling package 812 of 1947", then "linking", which is slow and prints nothing. */
@@ -165,7 +174,7 @@ async function packagesToCompile(build: GoBuild, step: Step, options: RunOptions
     if (module) step.update(`downloading Go module ${++modules}: ${module}`);
   };
   const template = '{{if .Stale}}{{.StaleReason}}{{"\\n"}}{{end}}';
-  const list = ['go', 'list', ...COMPILE_FLAGS, '-deps', '-f', template, ...build.packages];
+  const list = ['go', 'list', ...COMPILE_FLAGS, ...tagFlags(build), '-deps', '-f', template, ...build.packages];
   const { stdout } = await mustRun(list, { ...options, onLine });
   return stdout.split('\n').filter((reason) => reason !== '' && !reason.includes('available in build cache'))
     .length;

@@ -1,19 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Option } from 'commander';
-import {
-  DEFAULT_KUBERNETES,
-  ETCD_OPERATORS,
-  type EtcdOperator,
-  hasOperators,
-  KUBERNETES_MINORS,
-  type KubernetesMinor,
-  type LabVariant,
-  MASTER_COUNTS,
-  type Platform,
-  PLATFORMS,
-  whyUnsupported,
-} from '../../../lib/lab-variants.ts';
+import { DEFAULT_KUBERNETES, ETCD_OPERATORS, type EtcdOperator, hasOperators, KUBERNETES_MINORS, type KubernetesMinor, type LabVariant, MASTER_COUNTS, type Platform, PLATFORMS, type Runtime, RUNTIMES, whyUnsupported } from '../../../lib/lab-variants.ts';
 import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
@@ -58,8 +46,14 @@ const declareUp: Declare = (lab) => {
     )
     .addOption(
       new Option(
+        '--runtime <runtime>',
+        "Container runtime (default: containerd); cri-o also gives the nodes RHCOS's units and files",
+      ).choices(RUNTIMES),
+    )
+    .addOption(
+      new Option(
         '--masters <count>',
-        'Number of masters (default: 3); 1 and 5 require --platform kubeadm',
+        'Number of masters (default: 3); 5 requires --platform kubeadm',
       ).choices(MASTER_COUNTS.map(String)),
     )
     .addOption(
@@ -111,6 +105,7 @@ const declareUp: Declare = (lab) => {
 
 interface UpCommandOptions extends SourceOptions {
   platform?: Platform;
+  runtime?: Runtime;
   masters?: string;
   kubernetes?: KubernetesMinor;
   customized?: boolean;
@@ -142,6 +137,7 @@ const declareSsh: Declare = (lab) => {
 
 function variantOf({
   platform,
+  runtime,
   masters,
   kubernetes,
   customized,
@@ -150,6 +146,7 @@ function variantOf({
 }: UpCommandOptions): LabVariant {
   return {
     platform,
+    runtime,
     masters: MASTER_COUNTS.find((count) => String(count) === masters),
     kubernetes,
     customized,

@@ -4,15 +4,7 @@ import { currentAddress } from '../../node/address.ts';
 import { cgroupDriver, hierarchies } from '../../node/cgroups.ts';
 import type { NodeFile } from '../../node/files.ts';
 import { sshNodeFiles } from '../../node/ssh.ts';
-import {
-  apiIntName,
-  ETCD_TOOLS,
-  INFRA,
-  KNOWN_NODES,
-  type LabSettings,
-  MASTERS,
-  WORKER,
-} from '../../settings.ts';
+import { apiIntName, ETCD_TOOLS, INFRA, KNOWN_NODES, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
 import { auditPolicy } from '../api/audit-log.ts';
 import { type ClusterPki, pairOf, SERVER_CA } from '../certificates/cluster-pki.ts';
 import { ETCD_SCRIPTS } from '../static-pods/etcd.ts';
@@ -22,6 +14,9 @@ import type { ManifestInput } from '../static-pods/pod.ts';
 import { kubeconfig, type KubeconfigParts } from './kubeconfig.ts';
 import { imagesUnit, kubeletConfig, kubeletUnit } from './kubelet.ts';
 import { endpointFiles } from './load-balancer.ts';
+import { registryFiles } from '../../rhcos/registry.ts';
+import { machineConfigFiles, NETWORK_DIRECTORY } from '../../rhcos/machine-config.ts';
+import { REGISTRY } from '../../base/images.ts';
 import * as paths from './paths.ts';
 
 export const WANTS = 'etc/systemd/system/multi-user.target.wants';
@@ -37,16 +32,20 @@ export function commonFiles(settings: LabSettings, node: string): NodeFile[] {
 }
 
 function ownFiles(input: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
-  if (node === INFRA) return endpointFiles(input.settings);
-  if (node === WORKER) return workerFiles(input.settings, pki);
+  if (node === INFRA) return infraFiles(input);
+  if (node === WORKER) return workerFiles(input, pki);
   return masterFiles(input, pki, node);
 }
 
+function infraFiles({ settings, images, masters = MASTERS }: ManifestInput): NodeFile[] {
+  return [...endpointFiles(settings, { masters }), ...(images.runtime === 'cri-o' ? registryFiles() : [])];
+}
+
 /** Only the kubelet, with no static pods. */
-function workerFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
+function workerFiles(input: ManifestInput, pki: ClusterPki): NodeFile[] {
   return [
-    ...kubeletFiles(pki, WORKER),
-    bootstrapFile(settings, pki),
+    ...kubeletFiles(input, pki, WORKER),
+    bootstrapFile(input.settings, pki),
     { path: relative(paths.MANIFESTS), directory: true },
   ];
 }
@@ -56,7 +55,7 @@ export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string)
   const manifests = Object.entries(staticPods(input, node));
   return [
     ...secretFiles(input.settings, pki),
-    ...kubeletFiles(pki, node),
+    ...kubeletFiles(input, pki, node),
     ...manifests.flatMap(([file, content]) => [
       secret(`${paths.MANIFESTS}/${file}`, content),
       // OpenShift's installer keeps a copy in the revision's directory, from which cluster-restore.sh takes it.
@@ -69,7 +68,7 @@ export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string)
 /** `/etc/hosts` for every node, with the current addresses. */
 export function hosts(settings: LabSettings): string {
   const names = KNOWN_NODES.map((node) => {
-    const endpoint = node === INFRA ? ` ${apiIntName(settings)} api.${settings.domain}` : '';
+    const endpoint = node === INFRA ? ` ${apiIntName(settings)} api.${settings.domain} ${REGISTRY}` : '';
     return `${currentAddress(settings, node)} ${node}${endpoint}\n`;
   });
   return `127.0.0.1 localhost\n${names.join('')}`;
@@ -169,10 +168,15 @@ function internalUrl(settings: LabSettings): string {
   return `https://${apiIntName(settings)}:6443`;
 }
 
-function kubeletFiles(pki: ClusterPki, node: string): NodeFile[] {
+function kubeletFiles({ images }: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
+  const authority = secret('/etc/kubernetes/kubelet-ca.crt', pki.read('kubelet-ca.crt'));
+  if (images.runtime === 'cri-o') {
+    const managed = machineConfigFiles(node === WORKER ? 'worker' : 'master');
+    return [authority, ...managed, networkFile(NETWORK_DIRECTORY, node)];
+  }
   const driver = cgroupDriver(hierarchies());
   return [
-    secret('/etc/kubernetes/kubelet-ca.crt', pki.read('kubelet-ca.crt')),
+    authority,
     { path: 'etc/kubernetes/kubelet.conf', content: kubeletConfig(driver) },
     ...runtimeFiles(node, ['pause', 'etcd', 'hyperkube']),
     { path: 'etc/systemd/system/kubelet.service', content: kubeletUnit(node) },
@@ -183,12 +187,14 @@ function kubeletFiles(pki: ClusterPki, node: string): NodeFile[] {
 /** The pod network, and the unit that imports these images. */
 export function runtimeFiles(node: string, images: readonly string[]): NodeFile[] {
   return [
-    {
-      path: 'etc/cni/net.d/10-lab.conflist',
-      content: podNetwork(KNOWN_NODES.findIndex((name) => name === node)),
-    },
+    networkFile('etc/cni/net.d', node),
     { path: 'etc/systemd/system/lab-images.service', content: imagesUnit(images) },
   ];
+}
+
+function networkFile(directory: string, node: string): NodeFile {
+  const index = KNOWN_NODES.findIndex((name) => name === node);
+  return { path: `${directory}/10-lab.conflist`, content: podNetwork(index) };
 }
 
 /** Each node gets a /24 of the pod network. Without it the node never becomes Ready. */

@@ -25,8 +25,9 @@ export const ETCD_SCRIPTS = `${ETCD_CERTS}/configmaps/etcd-scripts`;
 const READYZ_PORT = 9980;
 const READYZ_PROBE = localProbe('HTTPS', READYZ_PORT, '/readyz');
 
-export function etcdPod({ settings, images, platform }: ManifestInput, node: string): Pod {
-  const env = environment(settings, node);
+export function etcdPod(input: ManifestInput, node: string): Pod {
+  const { settings, images, platform } = input;
+  const env = environment(input, node);
   const common = { image: images.etcdImage, imagePullPolicy: 'IfNotPresent', env };
   const volumeMounts = [
     { mountPath: RESOURCES, name: 'resources' },
@@ -134,8 +135,9 @@ function etcdFlags(settings: LabSettings, node: string): string[] {
   ];
 }
 
-function environment(settings: LabSettings, node: string): unknown[] {
-  const endpoints = etcdEndpoints(settings).join(',');
+function environment(input: ManifestInput, node: string): unknown[] {
+  const { settings, masters = MASTERS } = input;
+  const endpoints = etcdEndpoints(input).join(',');
   const { ca, cert, key } = etcdCredential(node);
   const peerUrl = (master: string) => `https://${addressOf(settings, master)}:2380`;
   const values: Record<string, string> = {
@@ -148,10 +150,10 @@ function environment(settings: LabSettings, node: string): unknown[] {
     ETCD_NAME: node,
     ETCD_DATA_DIR: '/var/lib/etcd',
     ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(node),
-    ETCD_BOOTSTRAP_CLUSTER: MASTERS.map((master) => `${master}=${peerUrl(master)}`).join(','),
+    ETCD_BOOTSTRAP_CLUSTER: masters.map((master) => `${master}=${peerUrl(master)}`).join(','),
     ETCD_BOOTSTRAP_MARK,
   };
-  for (const master of MASTERS) {
+  for (const master of masters) {
     values[`NODE_${variableOf(master)}_ETCD_NAME`] = master;
     values[`NODE_${variableOf(master)}_ETCD_URL_HOST`] = addressOf(settings, master);
     values[`NODE_${variableOf(master)}_IP`] = addressOf(settings, master);

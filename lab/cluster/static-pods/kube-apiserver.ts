@@ -56,13 +56,13 @@ export function apiServerPod(input: ManifestInput, node: string): Pod {
   });
 }
 
-function identityFlags({ settings }: ManifestInput, node: string): string[] {
+function identityFlags(input: ManifestInput, node: string): string[] {
   const etcd = `${API_POD}/secrets/etcd-client`;
   return [
     '--bind-address=0.0.0.0',
     '--secure-port=6443',
-    `--advertise-address=${addressOf(settings, node)}`,
-    `--etcd-servers=${[...etcdEndpoints(settings), 'https://localhost:2379'].join(',')}`,
+    `--advertise-address=${addressOf(input.settings, node)}`,
+    `--etcd-servers=${[...etcdEndpoints(input), 'https://localhost:2379'].join(',')}`,
     `--etcd-cafile=${API_POD}/configmaps/etcd-serving-ca/ca-bundle.crt`,
     `--etcd-certfile=${etcd}/tls.crt`,
     `--etcd-keyfile=${etcd}/tls.key`,

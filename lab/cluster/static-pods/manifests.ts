@@ -12,12 +12,13 @@ export function staticPods(input: ManifestInput, node: string): Record<string, s
     'kube-controller-manager-pod.yaml': controllerManagerPod(input),
     'kube-scheduler-pod.yaml': schedulerPod(input),
   };
-  return Object.fromEntries(
-    Object.entries(pods).map(([file, pod]) => [
-      file,
-      stringify(pod, { lineWidth: 0, aliasDuplicateObjects: false }),
-    ]),
-  );
+  return Object.fromEntries(Object.entries(pods).map(([file, pod]) => [file, manifestOf(input, pod)]));
+}
+
+/** OpenShift's installer writes one line of JSON. */
+export function manifestOf({ images }: ManifestInput, pod: Pod): string {
+  if (images.runtime === 'cri-o') return `${JSON.stringify(pod)}\n`;
+  return stringify(pod, { lineWidth: 0, aliasDuplicateObjects: false });
 }
 
 function controllerManagerPod(input: ManifestInput): Pod {

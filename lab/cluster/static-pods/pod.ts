@@ -5,19 +5,23 @@ import { RESOURCES } from '../node-files/paths.ts';
 export interface ControlPlaneImages {
   etcdImage: string;
   hyperkubeImage: string;
+  /** Absent for containerd. */
+  runtime?: 'cri-o';
 }
 
 export interface ManifestInput {
   settings: LabSettings;
   images: ControlPlaneImages;
   platform: Platform;
+  /** Default: three. */
+  masters?: readonly string[];
 }
 
 /** A pod's manifest. */
 export type Pod = Record<string, unknown>;
 
-export function etcdEndpoints(settings: LabSettings): string[] {
-  return MASTERS.map((node) => `https://${addressOf(settings, node)}:2379`);
+export function etcdEndpoints({ settings, masters = MASTERS }: ManifestInput): string[] {
+  return masters.map((node) => `https://${addressOf(settings, node)}:2379`);
 }
 
 interface PodParts {

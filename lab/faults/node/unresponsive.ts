@@ -95,7 +95,7 @@ const TIMED_OUT = 124;
 /** Simulates a deadlock: the process exists but makes no progress, and systemd reports it as active. */
 export const kubeletHung: Fault = hung({
   name: 'kubelet-hung',
-  unit: 'kubelet',
+  unitOf: () => 'kubelet',
   sentence: 'The kubelet is hung: its process exists but is unresponsive.',
   symptom:
     'systemctl reports active, port 10248 accepts connections but does not respond, and nothing is logged; the Node becomes ' +
@@ -107,7 +107,7 @@ export const kubeletHung: Fault = hung({
 
 export const runtimeHung: Fault = hung({
   name: 'runtime-hung',
-  unit: 'containerd',
+  unitOf: runtimeUnit,
   sentence: "The node's container runtime is hung; the kubelet and the containers keep running.",
   symptom:
     'crictl times out; the kubelet renews its lease and logs "Skipping pod synchronization"; the Node becomes NotReady after ' +
@@ -115,24 +115,25 @@ export const runtimeHung: Fault = hung({
   heal: 'Restart the container runtime.',
   probeCommand: ['crictl', '--timeout=60s', 'ps'],
   restart: async (lab, node) => {
-    await on(lab, node, 'systemctl', 'restart', 'containerd');
+    await on(lab, node, 'systemctl', 'restart', runtimeUnit(lab));
   },
 });
 
 interface Hung extends Pick<Fault, 'name' | 'sentence' | 'symptom' | 'heal'> {
-  unit: string;
+  unitOf: (lab: Lab) => string;
   /** A command that returns immediately while the unit is healthy. */
   probeCommand: readonly string[];
   restart: (lab: Lab, node: string) => Promise<void>;
 }
 
-function hung({ unit, probeCommand, restart, ...texts }: Hung): Fault {
+function hung({ unitOf, probeCommand, restart, ...texts }: Hung): Fault {
   return {
     ...texts,
     onWorkers: true,
 
     async break(lab, node, options) {
       const { progress, signal } = options;
+      const unit = unitOf(lab);
       await during(progress, `${node}: ${unit} is hung`, async () => {
         await on(lab, node, 'systemctl', 'kill', '--kill-whom=main', '--signal=SIGSTOP', unit);
         const isUnresponsive = async () => {
@@ -146,4 +147,8 @@ function hung({ unit, probeCommand, restart, ...texts }: Hung): Fault {
 
     healByForce: repairing(restart),
   };
+}
+
+function runtimeUnit({ runtime }: Lab): string {
+  return runtime === 'cri-o' ? 'crio' : runtime;
 }

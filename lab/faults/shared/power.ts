@@ -56,6 +56,6 @@ export async function moveNode(lab: Lab, node: string, to: string): Promise<void
 
 /** Reloads the load balancer. Open connections are not affected. */
 export async function configureEndpoint(lab: Lab, endpoint?: Endpoint): Promise<void> {
-  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, endpoint));
+  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, { masters: lab.masters, ...endpoint }));
   await on(lab, INFRA, 'systemctl', 'reload', 'haproxy');
 }

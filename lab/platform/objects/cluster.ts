@@ -2,9 +2,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import { SERVICE_NETWORK } from '../../cluster/certificates/cluster-pki.ts';
 import { seconds, withConditions } from '../../operator/rules/conditions.ts';
 import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
-import { apiIntName, type LabSettings, MASTERS } from '../../settings.ts';
+import { apiIntName, type LabSettings } from '../../settings.ts';
 import { operatorKinds } from '../crds/cluster.ts';
-import { collection, customObject, type PlatformObject } from './object.ts';
+import { type Cluster, collection, customObject, type PlatformObject } from './object.ts';
 
 export const CLUSTER_VERSIONS = collection('ClusterVersion');
 export const CLUSTER_OPERATORS = collection('ClusterOperator');
@@ -32,8 +32,8 @@ const CLUSTER_NETWORK = [{ cidr: '10.128.0.0/14', hostPrefix: 23 }];
  * The cluster's release, topology and network. These can cause a refusal: unknown release, not highly available, or
  * upgrade in progress.
  */
-export function clusterConfig(settings: LabSettings, release: string, now: Date): PlatformObject[] {
-  return [clusterVersion(release, now), infrastructure(settings), network()];
+export function clusterConfig(cluster: Cluster, release: string, now: Date): PlatformObject[] {
+  return [clusterVersion(release, now), infrastructure(cluster), network()];
 }
 
 function clusterVersion(release: string, now: Date): PlatformObject {
@@ -74,7 +74,8 @@ export function clusterVersionStatus(release: string, now: Date): Record<string,
   };
 }
 
-function infrastructure(settings: LabSettings): PlatformObject {
+function infrastructure({ settings, masters }: Cluster): PlatformObject {
+  const topology = masters.length === 1 ? 'SingleReplica' : 'HighlyAvailable';
   const { name, domain } = settings;
   return customObject('Infrastructure', {
     metadata: { name: 'cluster' },
@@ -83,8 +84,8 @@ function infrastructure(settings: LabSettings): PlatformObject {
       infrastructureName: infrastructureName(settings),
       platform: 'None',
       platformStatus: { type: 'None' },
-      controlPlaneTopology: 'HighlyAvailable',
-      infrastructureTopology: 'HighlyAvailable',
+      controlPlaneTopology: topology,
+      infrastructureTopology: topology,
       cpuPartitioning: 'None',
       apiServerURL: `https://api.${domain}:6443`,
       apiServerInternalURI: `https://${apiIntName(settings)}:6443`,
@@ -141,7 +142,7 @@ export function versionsOf(name: string, release: string): { name: string; versi
 }
 
 /** As after an installation: managed, no override, all masters at revision 1. */
-export function staticPodOperators(): PlatformObject[] {
+export function staticPodOperators(masters: readonly string[]): PlatformObject[] {
   return operatorKinds.map(({ kind }) =>
     customObject(kind, {
       metadata: { name: 'cluster' },
@@ -154,7 +155,7 @@ export function staticPodOperators(): PlatformObject[] {
       },
       status: {
         latestAvailableRevision: 1,
-        nodeStatuses: MASTERS.map((nodeName) => ({ nodeName, currentRevision: 1 })),
+        nodeStatuses: masters.map((nodeName) => ({ nodeName, currentRevision: 1 })),
         readyReplicas: 0,
       },
     }),

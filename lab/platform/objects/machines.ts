@@ -1,9 +1,9 @@
 import { seconds, withConditions } from '../../operator/rules/conditions.ts';
 import { type ReportedCondition, verdict } from '../../operator/rules/types.ts';
-import { addressOf, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
+import { addressOf, type LabSettings, WORKER } from '../../settings.ts';
 import { MACHINE_NAMESPACE, machineAddresses } from '../machines.ts';
 import { infrastructureName } from './cluster.ts';
-import { collection, customObject, type PlatformObject } from './object.ts';
+import { type Cluster, collection, customObject, type PlatformObject } from './object.ts';
 
 const POOL = 'machineconfiguration.openshift.io';
 const ROLE = 'machine.openshift.io/cluster-api-machine-role';
@@ -15,9 +15,9 @@ export const HOSTS = collection('BareMetalHost', MACHINE_NAMESPACE);
  * One Machine per master, with the etcd operator's preDrain hook. If the hook is missing or the status has a different
  * address, the operator does not add a member for the node.
  */
-export function machines(settings: LabSettings, nodeUids: Record<string, string>): PlatformObject[] {
+export function machines({ settings, masters }: Cluster, nodeUids: Record<string, string>): PlatformObject[] {
   const lifecycleHooks = { preDrain: [{ name: 'EtcdQuorumOperator', owner: 'clusteroperator/etcd' }] };
-  return MASTERS.map((node) => machineOf(settings, node, nodeUids[node] ?? '', 'master', { lifecycleHooks }));
+  return masters.map((node) => machineOf(settings, node, nodeUids[node] ?? '', 'master', { lifecycleHooks }));
 }
 
 /** machine-approver needs this Machine to approve the worker node's serving CSRs. */
@@ -98,9 +98,9 @@ export function renderedConfig(pool: string): string {
 }
 
 /** Fully updated pools. A recovery waits while a pool is Updating. */
-export function machineConfigPools(now: Date): PlatformObject[] {
+export function machineConfigPools(masters: readonly string[], now: Date): PlatformObject[] {
   return [
-    { name: 'master', count: MASTERS.length },
+    { name: 'master', count: masters.length },
     { name: 'worker', count: 0 },
   ].map(({ name, count }) =>
     customObject('MachineConfigPool', {
@@ -133,8 +133,8 @@ function poolConditions(name: string): ReportedCondition[] {
 }
 
 /** One host per master. They are externally provisioned, so the controller only monitors them. */
-export function bareMetalHosts(settings: LabSettings, now: Date): PlatformObject[] {
-  return MASTERS.map((node, index) =>
+export function bareMetalHosts({ settings, masters }: Cluster, now: Date): PlatformObject[] {
+  return masters.map((node, index) =>
     customObject('BareMetalHost', {
       metadata: { name: node, namespace: MACHINE_NAMESPACE },
       spec: {

@@ -1,6 +1,7 @@
 import type { Metadata } from '../../cluster/api/objects.ts';
 import { kinds } from '../crds/index.ts';
 import type { Kind } from '../crds/schema.ts';
+import type { LabSettings } from '../../settings.ts';
 
 /** An object with its status. `path` is its collection's path. */
 export interface PlatformObject {
@@ -38,4 +39,10 @@ function kindNamed(name: string): Kind {
   const found = kinds.find(({ kind }) => kind === name);
   if (!found) throw new Error(`The platform has no kind ${name}.`);
   return found;
+}
+
+/** What the objects of a new cluster depend on. */
+export interface Cluster {
+  settings: LabSettings;
+  masters: readonly string[];
 }

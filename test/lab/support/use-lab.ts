@@ -15,9 +15,10 @@ export interface LabRequest extends Omit<UpOptions, 'progress' | 'signal' | 'cho
 
 /** The labs that several files share. Each has a folder of its name, so that the runner runs its files in a row. */
 export const labs = {
-  'no-operators': { platform: 'none' },
-  openshift: { platform: 'main', delays: SHORT_DELAYS },
-  'openshift-4.16': { platform: '4.16', delays: SHORT_DELAYS },
+  'no-operators': { platform: 'none', runtime: 'cri-o' },
+  openshift: { platform: 'main', runtime: 'cri-o', delays: SHORT_DELAYS },
+  'openshift-1': { platform: 'main', runtime: 'cri-o', masters: 1, delays: SHORT_DELAYS },
+  'openshift-4.16': { platform: '4.16', runtime: 'cri-o', delays: SHORT_DELAYS },
   'kubeadm-1': { platform: 'kubeadm', masters: 1 },
   'kubeadm-3': { platform: 'kubeadm', masters: 3 },
 } satisfies Record<string, LabRequest>;

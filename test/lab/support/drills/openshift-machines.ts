@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { notReady } from '../../../../lab/cluster/api/health.ts';
 import { approvePending } from '../../../../lab/cluster/api/signing-requests.ts';
-import { kubeletUnit } from '../../../../lab/cluster/node-files/kubelet.ts';
 import { filesOf, hosts } from '../../../../lab/cluster/node-files/node-files.ts';
 import { ETCD_BOOTSTRAP_MARK } from '../../../../lab/cluster/node-files/paths.ts';
 import { apiServerPod } from '../../../../lab/cluster/static-pods/kube-apiserver.ts';
@@ -19,6 +18,7 @@ import { annotateNode } from '../../../../lab/platform/install.ts';
 import { MACHINES } from '../../../../lab/platform/machines.ts';
 import { machineName } from '../../../../lab/platform/objects/machines.ts';
 import { withAddresses } from '../etcd/servers.ts';
+import { manifestOf } from '../../../../lab/cluster/static-pods/manifests.ts';
 
 /** The lab has no provider, so these functions also do what the Machine controller would. */
 
@@ -67,7 +67,7 @@ async function boot(lab: Lab, slot: string, name: string, address: string): Prom
   await makeSshFiles(settings);
   const input = { settings, platform, images: readState(settings)!.foundations };
   const apiServer = withAddresses(
-    stringify(apiServerPod(input, slot), { lineWidth: 0, aliasDuplicateObjects: false }),
+    manifestOf(input, apiServerPod(input, slot)),
     { own: address, etcd: lab.masters.map((node) => lab.address(node)) },
   );
   // Swaps the names: the file also lists the masters of larger labs, and a kubelet needs exactly one address.
@@ -81,7 +81,6 @@ async function boot(lab: Lab, slot: string, name: string, address: string): Prom
     ),
     { path: 'etc/hostname', content: `${name}\n` },
     { path: 'etc/hosts', content: renamedHosts },
-    { path: 'etc/systemd/system/kubelet.service', content: kubeletUnit(name) },
     { path: 'etc/kubernetes/manifests/kube-apiserver-pod.yaml', content: apiServer },
     {
       path: 'etc/kubernetes/static-pod-resources/kube-apiserver-pod-1/kube-apiserver-pod.yaml',

@@ -45,8 +45,8 @@ export async function editApiServer(
 export function withAddresses(manifest: string, { own, etcd }: { own: string; etcd: string[] }): string {
   const members = [...etcd, 'localhost'].map((host) => `https://${host}:2379`);
   return manifest
-    .replace(/--etcd-servers=\S+/, `--etcd-servers=${members.join(',')}`)
-    .replace(/--advertise-address=\S+/, `--advertise-address=${own}`);
+    .replace(/--etcd-servers=[^\s"]+/, `--etcd-servers=${members.join(',')}`)
+    .replace(/--advertise-address=[^\s"]+/, `--advertise-address=${own}`);
 }
 
 async function hashOf(lab: Lab, node: string): Promise<string | undefined> {
