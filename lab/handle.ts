@@ -1,7 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '../lib/atomic-file.ts';
-import { type EtcdOperator, hasOperators, type MasterCount, type Platform, type Runtime } from '../lib/lab-variants.ts';
+import {
+  type EtcdOperator,
+  hasOperators,
+  type MasterCount,
+  type Platform,
+  type Runtime,
+} from '../lib/lab-variants.ts';
 import { run, type RunOptions, type RunResult } from '../lib/process.ts';
 import type { Foundations } from './base/foundations.ts';
 import { type Api, apiUrl, openApi } from './cluster/api/client.ts';
@@ -14,7 +20,17 @@ import { isConnected } from './node/network.ts';
 import { initPid, inNode } from './node/node.ts';
 import { ssh } from './node/ssh.ts';
 import { isPlatformRunning } from './platform/process.ts';
-import { endpointNode, INFRA, inventoryPath, labSettings, type LabSettings, MASTERS, MORE_MASTERS, NODES, WORKER } from './settings.ts';
+import {
+  endpointNode,
+  INFRA,
+  inventoryPath,
+  labSettings,
+  type LabSettings,
+  MASTERS,
+  MORE_MASTERS,
+  NODES,
+  WORKER,
+} from './settings.ts';
 
 /** A running control plane on this machine. */
 export interface Lab {

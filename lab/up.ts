@@ -12,8 +12,19 @@ import { makePki } from './cluster/certificates/cluster-pki.ts';
 import { imagesImported, install } from './cluster/install.ts';
 import { filesOf } from './cluster/node-files/node-files.ts';
 import { clean, isAnythingLeft } from './down.ts';
-import { type Lab, labOf, type LabState, labStatus, mastersOf, nodesOf, openLab, writeAdminKubeconfig, writeState } from './handle.ts';
+import {
+  type Lab,
+  labOf,
+  type LabState,
+  labStatus,
+  mastersOf,
+  nodesOf,
+  openLab,
+  writeAdminKubeconfig,
+  writeState,
+} from './handle.ts';
 import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
+import { waitUntil } from './host/wait.ts';
 import { customizedFiles, kubeadmFiles } from './kubeadm/files.ts';
 import { installWithKubeadm } from './kubeadm/install.ts';
 import { minorOf } from './kubeadm/releases.ts';
@@ -27,7 +38,6 @@ import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
 import { INFRA, labSettings, type LabSettings } from './settings.ts';
 import { withWorker } from './worker.ts';
-import { waitUntil } from './host/wait.ts';
 
 export interface UpOptions extends LabVariant {
   progress: Progress;
@@ -206,18 +216,17 @@ async function installLikeOpenShift(
   return lab;
 }
 
-async function boot(
-  settings: LabSettings,
-  state: LabState,
-  signal: AbortSignal | undefined,
-): Promise<void> {
+async function boot(settings: LabSettings, state: LabState, signal: AbortSignal | undefined): Promise<void> {
   const nodes = nodesOf(state);
   saveAndRaiseLimits(settings);
   await networkUp(settings);
   if (state.foundations.runtime === 'cri-o') {
     // A kubelet that finds the registry empty would back off.
     await startNode(settings, INFRA);
-    await waitUntil('images in the registry', () => imagesImported(settings, [INFRA]), { withinMs: 300_000, signal });
+    await waitUntil('images in the registry', () => imagesImported(settings, [INFRA]), {
+      withinMs: 300_000,
+      signal,
+    });
   }
   for (const node of nodes) await startNode(settings, node);
   // A supervisor needs a moment before its node can be queried.

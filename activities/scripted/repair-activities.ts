@@ -4,7 +4,7 @@ import { findRemainingFault } from '../../domain/diagnosis/repairs/remaining-fau
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
-import { evaluateConditions } from '../../domain/run/scripted/conditions.ts';
+import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import type {
   RepairActivities,
   RepairScriptInput,
@@ -51,11 +51,25 @@ async function runRepairScript(
     // Like a verification, this read uses the worker's own scripts instead of the approved ones. That is safe, because
     // only the differences with the approved IDs are reverted.
     const input = await withCluster(registry, { cluster }, (access) =>
-      revertInput(access, node, args.slice(3)),
+      script === 'wipe-storage.sh'
+        ? permissionToWipe(access, node)
+        : revertInput(access, node, args.slice(3)),
     );
     values = await transport.run({ ...call, input });
   }
   return { changed: true, sentence: `${node}: ${redact(requireValue(values, 'output'), 600)}` };
+}
+
+/** Checks the other masters in the activity that wipes, so that the check is never old. */
+async function permissionToWipe(
+  { cluster, transport, signal }: ClusterAccess,
+  node: string,
+): Promise<string> {
+  const observation = await observeControlPlane(cluster, transport, signal);
+  const master = observation.masters.find(({ name }) => name === node);
+  const because = master ? checkMayChange(master, observation)?.because : 'it is no longer in the inventory';
+  if (because !== undefined) throw failure('PreconditionFailed', `not wiping ${node}: ${because}`);
+  return 'the other masters are healthy';
 }
 
 async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input: VerifyRepairInput) {

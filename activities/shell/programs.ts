@@ -12,6 +12,8 @@ const optional = new Set([
   'ctr',
   'md5sum',
   'rpm',
+  'podman',
+  'skopeo',
   'ionice',
   'logger',
   'renice',

@@ -136,8 +136,10 @@ export interface MasterObservation {
   programs?: Reading<Programs>;
   /** Whether the API server can get container logs from this master's kubelet. */
   podLogs?: Reading<Health>;
-  /** Only read on kubeadm, if the master's configuration may explain a fault. */
+  /** Only read if the master's configuration may explain a fault. */
   differences?: Reading<MasterDifferences>;
+  /** The images that cannot be pulled again. Only read if the runtime's storage is damaged. */
+  unavailableImages?: Reading<{ image: string; error: string }[]>;
 }
 
 export interface GatheredLog {
@@ -177,6 +179,8 @@ export interface NodeStatus {
   heartbeatAt?: string;
   /** The pressure conditions that are True, such as `DiskPressure`. Only read from an archive. */
   pressure?: string[];
+  /** What OpenShift's machine-config daemon reports. `error` is set while it is degraded. */
+  machineConfig?: { current: string; desired: string; error?: string };
 }
 
 export interface MirrorPod {

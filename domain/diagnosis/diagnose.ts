@@ -9,6 +9,7 @@ import { causesFirst } from './causes/causes.ts';
 import { commandsFor, ownErrorsOf } from './causes/own-errors.ts';
 import { type DiagnosisContext, type Occurrence, occurrencesOf, type OpenWork } from './definition.ts';
 import { explainByDifferences } from './differences/explain.ts';
+import { withWrongMachineConfig } from './differences/machine-config.ts';
 import { isExplained, suspectsOf } from './differences/suspects.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
 import { etcdClusterFindings } from './findings/etcd/cluster.ts';
@@ -58,7 +59,7 @@ export function diagnose(
   return explainByDifferences(
     merged.map((one) => duringUpgrade(withConfigurationRemedy(one, observation), observation)),
     observation,
-  );
+  ).map((one) => withWrongMachineConfig(one, observation.masters));
 }
 
 /**

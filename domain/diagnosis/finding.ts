@@ -19,12 +19,15 @@ import { etcdMemberFindings } from './findings/etcd/member.ts';
 import { etcdSpaceFindings } from './findings/etcd/space.ts';
 import { installationFindings, mismatchFindings } from './findings/installation.ts';
 import { leftoverFindings } from './findings/leftovers.ts';
-import { clockFindings, hostFindings, unitFindings } from './findings/node/host.ts';
+import { blockedUnitFindings } from './findings/node/blocked.ts';
+import { clockFindings, hostFindings } from './findings/node/host.ts';
 import { machineFindings } from './findings/node/machine.ts';
 import { manifestFindings } from './findings/node/manifests.ts';
 import { nodeFindings } from './findings/node/node.ts';
+import { openShiftNetworkFindings } from './findings/node/openshift-network.ts';
 import { stalledFindings } from './findings/node/stalled.ts';
 import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
+import { unitFindings } from './findings/node/units.ts';
 import { operatorFindings } from './findings/operators.ts';
 import { platformFindings } from './findings/platform.ts';
 
@@ -34,9 +37,11 @@ const entries = {
   ...installationFindings,
   ...changeFindings,
   ...hostFindings,
+  ...blockedUnitFindings,
   ...clockFindings,
   ...certificateRenewalFindings,
   ...unitFindings,
+  ...openShiftNetworkFindings,
   ...etcdSpaceFindings,
   ...etcdClusterFindings,
   ...machineFindings,

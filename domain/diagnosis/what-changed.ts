@@ -2,7 +2,7 @@ import type { FileChange, HostChanges, MachineFacts, PackageChange } from '../cl
 import type { Program } from '../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { platformOf } from '../platform/index.ts';
+import { hasOwnFiles, platformOf } from '../platform/index.ts';
 import { findings as definitions, type Finding } from './finding.ts';
 import { etcdClusterFindings } from './findings/etcd/cluster.ts';
 import { etcdMemberFindings } from './findings/etcd/member.ts';
@@ -44,7 +44,9 @@ export function whatChanged(observation: Observation, findings: readonly Finding
     const own = faults.filter(({ node, severity }) =>
       node === undefined ? severity === 'critical' : node === master.name,
     );
-    return changes && own.length > 0 ? { master, changes, own } : [];
+    if (!changes || own.length === 0) return [];
+    const files = changes.files.filter((file) => hasOwnFiles(observation) || isUnexpected(file, master));
+    return { master, changes: { ...changes, files }, own };
   });
   const items = inspected
     .flatMap(({ master, changes, own }) =>
@@ -59,14 +61,23 @@ export function whatChanged(observation: Observation, findings: readonly Finding
   const masters = inspected.map(({ master, changes: { record, incomplete } }) =>
     incomplete ? { node: master.name, record, incomplete } : { node: master.name, record },
   );
-  // Reverting a MachineConfig reboots the masters, so a recent write alone is no reason to advise it.
+  // A cause that blames a difference has its own advice.
   const isFileRelated = items.some(({ kind, related }) => kind === 'file' && related);
-  const advice = isFileRelated && platformOf(observation).advice.onChangedFiles;
+  const advice =
+    isFileRelated &&
+    !faults.some(({ differences }) => differences) &&
+    platformOf(observation).advice.onChangedFiles;
   const report = { items, masters, ...(advice && { advice }) };
   return {
     ...(masters.length > 0 && { changes: report }),
     ...(recordErrors.length > 0 && { recordErrors }),
   };
+}
+
+/** Operators and boot-time units rewrite their files routinely, so a recent write alone means nothing. */
+function isUnexpected({ path, baseline }: FileChange, { differences }: MasterObservation): boolean {
+  const differs = valueOf(differences)?.items.some((one) => one.path === path);
+  return differs ?? baseline?.origin === 'record';
 }
 
 /** A change without a time is known from the record, and comes first. */

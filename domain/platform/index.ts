@@ -13,3 +13,8 @@ export const platformOf = perPlatform({ openshift, kubeadm });
 export function onPlatform({ platformName = 'openshift' }: OnPlatform): OnPlatform {
   return platformName === 'openshift' ? {} : { platformName };
 }
+
+/** Whether the masters' files are the administrator's. If not, operators define them, and they may only be restored. */
+export function hasOwnFiles(on: OnPlatform): boolean {
+  return platformOf(on).members.manualRepairs.includes('manifest');
+}

@@ -11,6 +11,7 @@ export const kubeadm: Platform = {
   testedKubernetes: { oldest: 29, newest: 37 },
   extraChecks: [],
   canBeRebuilt: true,
+  kubeletStartsRuntime: false,
   layout: {
     etcdNamespace: 'kube-system',
     etcdSelector: 'component=etcd,tier=control-plane',
@@ -38,13 +39,13 @@ export const kubeadm: Platform = {
     adminGroups: ['system:masters', 'kubeadm:cluster-admins'],
   },
   advice: {
-    sshRisks: () => [],
     defragmentationRisk: 'The liveness probe may restart a member whose defragmentation takes more than 80 s',
     raiseQuota: () =>
       'The quota can be raised (--quota-backend-bytes in the etcd manifest, the same on every member, one master at a time); etcd advises against more than 8 GiB.',
     onKeptData: () => '',
     afterTotalLoss:
       'Rebuild the control plane from a backup with `cpr rescue HOST --from BACKUP --backup-key FILE`.',
+    onChangedHostname: 'If its hostname or --hostname-override has changed, change it back.',
     onQuarantinedManifest:
       'leave it there and run `cpr recover`, because without its data it can start a second cluster',
     stopSplitMember: [

@@ -9,6 +9,7 @@ export const openshift: Platform = {
   describeRelease: (release) => release,
   extraChecks: ['operators'],
   canBeRebuilt: false,
+  kubeletStartsRuntime: true,
   layout: {
     etcdNamespace,
     etcdSelector: 'app=etcd',
@@ -39,9 +40,6 @@ export const openshift: Platform = {
     adminGroups: ['system:masters'],
   },
   advice: {
-    sshRisks: (node) => [
-      `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
-    ],
     defragmentationRisk:
       'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s',
     raiseQuota: (quotaBytes) =>
@@ -55,6 +53,8 @@ export const openshift: Platform = {
     onChangedFiles:
       "Operators own these files. Revert the MachineConfig or the operator's resource that changed them, or undo a manual edit.",
     afterTotalLoss: 'A restore needs one of the original masters. Without one, reinstall the cluster.',
+    onChangedHostname:
+      'Otherwise set its name again, and correct DHCP or reverse DNS, from which RHCOS takes it. Do not approve CSRs for the new name, which would register a second Node.',
     onQuarantinedManifest: 'move it back to /etc/kubernetes/manifests before deleting anything',
     nodeShell: 'oc debug node/NAME -- chroot /host',
     gatherCommands: (master) => ({

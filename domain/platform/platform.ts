@@ -19,6 +19,8 @@ export interface Platform {
   extraChecks: readonly 'operators'[];
   /** ControlPlaneRebuild can make a new control plane from a backup alone. */
   canBeRebuilt: boolean;
+  /** The runtime's unit is normally disabled, because the kubelet's unit requires it. */
+  kubeletStartsRuntime: boolean;
   layout: Layout;
   members: MemberLifecycle;
   credentials: Credentials;
@@ -81,12 +83,12 @@ export interface Credentials {
 
 /** The risks are part of plans, so rewording one invalidates the approvals of open runs. */
 export interface Advice {
-  sshRisks: (node: string) => string[];
   defragmentationRisk: string;
   raiseQuota: (quotaBytes: number) => string;
   /** A sentence to append if the platform's own tools would destroy this directory. */
   onKeptData: (directory: string) => string;
   onQuarantinedManifest: string;
+  onChangedHostname: string;
   /** What to do if no master is left. */
   afterTotalLoss: string;
   /** Set if a master's configuration files must not be edited there. */

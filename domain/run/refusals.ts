@@ -109,6 +109,9 @@ export const commonRefusals = {
     nextStep:
       'If the etcd disk is only unmounted, mount it. If the data is lost, move /etc/kubernetes/manifests/etcd.yaml to /var/lib/etcd-recovery/etcd.yaml, then run `cpr recover` for the kubelet, and again for the member.',
   },
+  UnitBlocked: {
+    nextStep: 'Correct what the blocking unit reports. `cpr diagnose` shows the commands.',
+  },
   NoRoomForBackup: { nextStep: 'Free up space under /var on the node, then try again.' },
   ClassNotSupported: {
     nextStep: 'Repair the fault manually. The evidence shows why no automatic recovery is safe here.',

@@ -1,9 +1,20 @@
 import { ensureBuilt } from '../../lib/install/go.ts';
-import { DEFAULT_KUBERNETES, type KubernetesMinor, type Platform, type Runtime } from '../../lib/lab-variants.ts';
+import {
+  DEFAULT_KUBERNETES,
+  type KubernetesMinor,
+  type Platform,
+  type Runtime,
+} from '../../lib/lab-variants.ts';
 import type { TaskOptions } from '../../lib/progress.ts';
 import { ensureAddons } from '../binaries/addons.ts';
 import { crictlBuild, crioBuild, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
-import { type ChooseSource, ensureKubernetes, fetchSources, type Kubernetes, sourceOfKubernetes } from '../binaries/kubernetes.ts';
+import {
+  type ChooseSource,
+  ensureKubernetes,
+  fetchSources,
+  type Kubernetes,
+  sourceOfKubernetes,
+} from '../binaries/kubernetes.ts';
 import { ensureCommands, LAB_COMMANDS, thisMachine, unsupportedHostReason } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
 import { RELEASES } from '../kubeadm/releases.ts';

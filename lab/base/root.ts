@@ -6,9 +6,9 @@ import type { Platform, Runtime } from '../../lib/lab-variants.ts';
 import { mustRun } from '../../lib/process.ts';
 import { during, type Step, type TaskOptions } from '../../lib/progress.ts';
 import { aptProxies } from '../host/proxies.ts';
-import { privateApt } from './apt.ts';
-import { CRI_O_PACKAGES, imageFiles, NOT_ON_RHCOS } from '../rhcos/root.ts';
 import { writeTree } from '../node/files.ts';
+import { CRI_O_PACKAGES, imageFiles, NOT_ON_RHCOS } from '../rhcos/root.ts';
+import { privateApt } from './apt.ts';
 import * as recipe from './recipe.ts';
 
 const DEBIAN_BYTES = 1_200_000_000;
@@ -23,9 +23,14 @@ export async function ensureDebian(
   const target = join(cacheDirectory(), 'debian', `${recipe.SUITE}-${key}`);
   const what = `the nodes' Debian ${recipe.SUITE} root`;
   const build = (root: string) =>
-    during(progress, `Building ${what}`, (step) => buildDebian(root, packages ?? recipe.PACKAGES, step, signal), {
-      usually: '1 min',
-    });
+    during(
+      progress,
+      `Building ${what}`,
+      (step) => buildDebian(root, packages ?? recipe.PACKAGES, step, signal),
+      {
+        usually: '1 min',
+      },
+    );
   return buildOnce(target, build, { what, progress, signal, needs: DEBIAN_BYTES });
 }
 
@@ -71,7 +76,12 @@ async function makeLikeRhcos(root: string, crioDir: string): Promise<void> {
   writeTree(root, imageFiles());
 }
 
-async function buildDebian(root: string, packages: readonly string[], step: Step, signal?: AbortSignal): Promise<void> {
+async function buildDebian(
+  root: string,
+  packages: readonly string[],
+  step: Step,
+  signal?: AbortSignal,
+): Promise<void> {
   // Next to the root, so that the next build cleans up after an interrupted build.
   const work = `${root}.work`;
   try {

@@ -45,7 +45,9 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
   await wait('masters Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
   await repeat('role labels set, etcd bootstrap disabled', () => finishBootstrap(lab));
-  const mirrorPodsReady = restartingLateKubelets(lab, () => missingMirrorPods(lab.api, lab.masters.length * PODS_PER_MASTER));
+  const mirrorPodsReady = restartingLateKubelets(lab, () =>
+    missingMirrorPods(lab.api, lab.masters.length * PODS_PER_MASTER),
+  );
   await wait('mirror pods Ready', () => approving(lab, mirrorPodsReady), '10 s');
   await wait(
     'kubelet serving certificates approved',

@@ -13,7 +13,6 @@ import { etcdAllCorrupt, etcdQuorumLost, powerCutOneDisk, powerCutTwoDisks } fro
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeadmFaults, kubeadmQuorumFaults } from './kubeadm/index.ts';
-import { randomEdit } from './kubeadm/random-edit.ts';
 import { apiConnectionFrozen, apiUnreachableFaults } from './kubelet/api-unreachable.ts';
 import {
   bootstrapAbsent,
@@ -35,6 +34,9 @@ import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from './node
 import { operatorReports } from './platform/operators.ts';
 import { hostStates, machineStatusStuck, platformStates } from './platform/platform-objects.ts';
 import { installerPodPending, metal3Stuck } from './platform/stuck-pods.ts';
+import { randomEdit } from './random/random-edit.ts';
+import { machineConfigDrift } from './rhcos/drift.ts';
+import { rhcosOutages } from './rhcos/outages.ts';
 
 export type { Fault } from './fault.ts';
 
@@ -96,13 +98,17 @@ export const faults: readonly Fault[] = [
   nodeFrozen,
 ];
 
-export type LabShape = Pick<Lab, 'platform' | 'masters'>;
+const rhcosFaults: readonly Fault[] = [...rhcosOutages, machineConfigDrift, randomEdit];
+
+export type LabShape = Pick<Lab, 'platform' | 'masters'> & Partial<Pick<Lab, 'runtime'>>;
 
 /** The faults of this lab. Without a lab: the faults of all labs, each name once. */
 export function faultsOf(lab?: LabShape): readonly Fault[] {
   const kubeadm = [...kubeadmFaults, ...(lab?.masters.length === 1 ? [] : kubeadmQuorumFaults)];
-  if (lab) return lab.platform === 'kubeadm' ? kubeadm : faults;
-  return [...faults, ...kubeadm.filter(({ name }) => !faults.some((fault) => fault.name === name))];
+  if (lab?.platform === 'kubeadm') return kubeadm;
+  const openShift = lab && lab.runtime !== 'cri-o' ? faults : [...faults, ...rhcosFaults];
+  if (lab) return openShift;
+  return [...openShift, ...kubeadm.filter(({ name }) => !openShift.some((fault) => fault.name === name))];
 }
 
 /** The faults of this lab that always have the same symptom. */
@@ -115,6 +121,8 @@ export function whyNotApplicable(lab: LabShape, name: string, node: string): str
   const isNamed = (fault: Fault) => fault.name === name;
   const fault = faultsOf(lab).find(isNamed);
   if (fault) return (fault.onlyOn ?? node) === node ? undefined : `${name} applies only to ${fault.onlyOn}.`;
+  if (lab.platform !== 'kubeadm' && rhcosFaults.some(isNamed))
+    return `${name} needs a lab with --runtime cri-o.`;
   if (lab.platform !== 'kubeadm') return `${name} applies only to the kubeadm lab.`;
   return kubeadmQuorumFaults.some(isNamed)
     ? `${name} needs three masters, and this lab has one.`

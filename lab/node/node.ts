@@ -50,12 +50,15 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     })),
     { path: 'data/etcd', directory: true, mode: 0o700 },
   ]);
-  const runtime = parts.runtime ? [] : [{ path: 'etc/containerd/config.toml', content: containerdConfig(parts) }];
+  const runtime = parts.runtime
+    ? []
+    : [{ path: 'etc/containerd/config.toml', content: containerdConfig(parts) }];
   // The node's /var/lib is a mount of its own.
   const { data = [], upper = [] } = Object.groupBy(files, ({ path }) =>
     path.startsWith('var/lib/kubelet/') ? 'data' : 'upper',
   );
-  for (const file of data) writeTree(join(dir, 'data'), [{ ...file, path: file.path.slice('var/lib/'.length) }]);
+  for (const file of data)
+    writeTree(join(dir, 'data'), [{ ...file, path: file.path.slice('var/lib/'.length) }]);
   writeTree(join(dir, 'upper'), [
     { path: 'etc/hostname', content: `${node}\n` },
     { path: 'etc/machine-id', content: `${randomBytes(16).toString('hex')}\n` },

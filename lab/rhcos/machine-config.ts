@@ -34,7 +34,10 @@ function managedFiles(): ManagedFile[] {
     { path: '/etc/kubernetes/kubelet.conf', content: kubeletConfig(driver, CRI_O_SOCKET) },
     { path: '/etc/crio/crio.conf.d/00-default', content: crioConfig(driver) },
     { path: '/etc/containers/registries.conf', content: REGISTRIES_CONF },
-    { path: '/etc/containers/policy.json', content: '{\n  "default": [{ "type": "insecureAcceptAnything" }]\n}\n' },
+    {
+      path: '/etc/containers/policy.json',
+      content: '{\n  "default": [{ "type": "insecureAcceptAnything" }]\n}\n',
+    },
     { path: '/etc/containers/storage.conf', content: STORAGE_CONF },
     { path: '/etc/node-sizing-enabled.env', content: 'SYSTEM_RESERVED_MEMORY=100Mi\n' },
     {

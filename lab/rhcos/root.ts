@@ -18,7 +18,10 @@ export function standIn(name: string): string {
   return readFileSync(join(import.meta.dirname, 'bin', `${name}.sh`), 'utf8');
 }
 
-/** As on RHCOS, neither unit is enabled: the kubelet's unit requires one, and its dependencies want the other. */
+/**
+ * As on RHCOS, neither unit is enabled: the kubelet's unit requires one, and its dependencies want the other. KillMode
+ * is the lab's own, because on cgroup v1, systemd still counts the containers' monitors as processes of the unit.
+ */
 const CRI_O_UNIT = `[Unit]
 Description=Container Runtime Interface for OCI (CRI-O)
 Before=kubelet.service
@@ -27,6 +30,7 @@ Before=kubelet.service
 Type=notify
 EnvironmentFile=-/etc/sysconfig/crio
 ExecStart=/usr/bin/crio $CRIO_CONFIG_OPTIONS
+KillMode=process
 TasksMax=infinity
 TimeoutStartSec=0
 TimeoutStopSec=90s

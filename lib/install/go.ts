@@ -174,7 +174,16 @@ async function packagesToCompile(build: GoBuild, step: Step, options: RunOptions
     if (module) step.update(`downloading Go module ${++modules}: ${module}`);
   };
   const template = '{{if .Stale}}{{.StaleReason}}{{"\\n"}}{{end}}';
-  const list = ['go', 'list', ...COMPILE_FLAGS, ...tagFlags(build), '-deps', '-f', template, ...build.packages];
+  const list = [
+    'go',
+    'list',
+    ...COMPILE_FLAGS,
+    ...tagFlags(build),
+    '-deps',
+    '-f',
+    template,
+    ...build.packages,
+  ];
   const { stdout } = await mustRun(list, { ...options, onLine });
   return stdout.split('\n').filter((reason) => reason !== '' && !reason.includes('available in build cache'))
     .length;

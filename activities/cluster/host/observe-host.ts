@@ -44,9 +44,10 @@ export async function observeHost(
   const host = parseHost(values, { sentMs, receivedMs: Date.now() });
   const programs = parsePrograms(values, host.units);
   const found = parseChanges(values);
-  return found
-    ? { host: { ...host, changes: found.changes }, programs, files: found.files }
-    : { host, programs };
+  if (!found) return { host, programs };
+  // Operators write different values for each master. Their files are compared with the node's own copies instead.
+  const isComparable = values['changes.generated'] === undefined;
+  return { host: { ...host, changes: found.changes }, programs, ...(isComparable && { files: found.files }) };
 }
 
 /** `call`: when the worker sent the script and received its result, by the worker's clock. */
@@ -134,10 +135,12 @@ function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' 
       ([count, path = '']) => `${redact(path, 120)} (${count} files)`,
     ),
   ].join(', ');
-  const removable = fieldsOf('removable', /^(\d+) (\/[\w./@:+%~-]{1,300})$/).map(([bytes, path = '']) => ({
-    path,
-    bytes: Number(bytes),
-  }));
+  const removable = fieldsOf('removable', /^(\d+) (\/[\w./@:+%~-]{1,300}|sha256:[\da-f]{64})$/).map(
+    ([bytes, path = '']) => ({
+      path,
+      bytes: Number(bytes),
+    }),
+  );
   return { ...(largest && { largest }), ...(removable.length > 0 && { removable }) };
 }
 

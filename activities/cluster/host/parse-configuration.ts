@@ -55,7 +55,7 @@ function parseHashes(text = ''): Record<string, string> {
   return Object.fromEntries(lines.map(([, hash = '', path = '']) => [redact(path), hash]));
 }
 
-function parseAddresses(text: string): string[] {
+export function parseAddresses(text: string): string[] {
   return parseInterfaces(text).map(({ address }) => address);
 }
 

@@ -23,6 +23,7 @@ import { timeOf } from '../control-plane/parse/objects.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 import { createErrorLog, type ErrorLog, recentErrors, recordError } from '../logs/error-log.ts';
 import { exitErrorIn, fatalErrorIn } from '../logs/exit-error.ts';
+import { linesOfRun, parseJournal } from '../logs/journal.ts';
 import { splitTimestamp } from '../logs/log-line.ts';
 
 const WINDOW_MS = 2 * 60_000;
@@ -156,21 +157,6 @@ function unitLogsIn(journal: string): ErrorLog[] {
   return [kubelet, runtime];
 }
 
-/** One line of `journalctl -o short-unix`. */
-interface JournalLine {
-  atMs: number;
-  /** The process name. */
-  from: string;
-  text: string;
-}
-
-function parseJournal(journal: string): JournalLine[] {
-  return linesOf(journal).flatMap((line) => {
-    const [, seconds, from = '', text = ''] = /^(\d+\.\d+) \S+ ([^\s[:]+)(?:\[\d+\])?: (.*)/.exec(line) ?? [];
-    return seconds === undefined ? [] : { atMs: Math.floor(Number(seconds) * 1000), from, text };
-  });
-}
-
 const RECENT_MS = 5 * 60_000;
 const failedExit = /(?:Main|Control) process exited, code=\w+,? (status=[1-9]\S*)/;
 
@@ -187,15 +173,4 @@ export function parseHostUnit(values: Values, key: string, name: string, nowMs: 
   const error = exitErrorIn(linesOfRun(journal.slice(0, journal.indexOf(last))));
   const lastExit = redact(failedExit.exec(last.text)?.[1] ?? '', 40);
   return { ...unit, lastExit, ...ifDefined({ error }) };
-}
-
-/** The lines since the previous exit. systemd's own lines matter only if it could not execute the program. */
-function linesOfRun(journal: JournalLine[]): string[] {
-  const previous = journal.findLastIndex(
-    ({ from, text }) => from === 'systemd' && /process exited|Stopped /.test(text),
-  );
-  return journal
-    .slice(previous + 1)
-    .filter(({ from, text }) => from !== 'systemd' || /Failed (?:at step|to )/.test(text))
-    .map(({ text }) => text);
 }

@@ -1,16 +1,19 @@
 import { errorClassOf } from '../../../domain/cluster/host/error-classes.ts';
 import type { LoggedError, Program } from '../../../domain/cluster/host/programs.ts';
 import { redact } from '../../common/redact.ts';
-import { parseLogLine } from './log-line.ts';
+import { joinEntries, parseLogLine } from './log-line.ts';
 
 /** One program's warnings and errors by log statement. Its size is bounded, however long the log is. */
 export interface ErrorLog {
   program: Program;
   /** Least recently logged first. `times` are as written in the log. */
   statements: Map<string, { message: string; times: string[] }>;
+  /** The first lines of an entry that has not ended yet. */
+  unfinished?: { time: string; lines: string[] } | undefined;
 }
 
 const MAX_STATEMENTS = 200;
+const MAX_LINES = 20;
 const MAX_TIMES = 500;
 const MAX_REPORTED = 6;
 const warningOrWorse = /^(?:[WEF]\d{4} |\{"level":"[wefp]|time="[^"]*" level=[wefp])/;
@@ -19,8 +22,27 @@ export function createErrorLog(program: Program): ErrorLog {
   return { program, statements: new Map() };
 }
 
-export function recordError({ program, statements }: ErrorLog, time: string, text: string): void {
+/** Takes one line at a time. klog writes a value of several lines between `<` and `>`. */
+export function recordError(log: ErrorLog, time: string, text: string): void {
+  const { unfinished } = log;
+  if (unfinished && /^(\t| {2}| >)/.test(text)) {
+    const isEnd = text.startsWith(' >');
+    if (isEnd || unfinished.lines.length < MAX_LINES) unfinished.lines.push(detached(text.slice(0, 1500)));
+    if (isEnd && !text.endsWith('=<')) finishEntry(log);
+    return;
+  }
+  finishEntry(log);
   if (!warningOrWorse.test(text)) return;
+  if (text.endsWith('=<')) log.unfinished = { time: detached(time), lines: [detached(text)] };
+  else recordEntry(log, time, text);
+}
+
+function finishEntry(log: ErrorLog): void {
+  if (log.unfinished) recordEntry(log, log.unfinished.time, joinEntries(log.unfinished.lines).join(' '));
+  log.unfinished = undefined;
+}
+
+function recordEntry({ program, statements }: ErrorLog, time: string, text: string): void {
   const { statement, message } = parseLogLine(text.slice(0, 4000));
   // One statement can log both harmless and serious errors.
   const key = `${statement} ${errorClassOf({ program, message }) ?? ''}`;
@@ -48,7 +70,9 @@ export interface ErrorWindow {
 }
 
 /** The most relevant errors in the window: those of a known class first, then the most recent. */
-export function recentErrors({ program, statements }: ErrorLog, window: ErrorWindow): LoggedError[] {
+export function recentErrors(log: ErrorLog, window: ErrorWindow): LoggedError[] {
+  finishEntry(log);
+  const { program, statements } = log;
   const { fromMs, untilMs, toleranceMs = 0, parseTime = Date.parse } = window;
   const errors = [...statements.values()].flatMap(({ message, times: written }): LoggedError | [] => {
     const times = written.map((time) => parseTime(time)).filter((ms) => ms >= fromMs);

@@ -1,5 +1,5 @@
 import { redact } from '../../common/redact.ts';
-import { type LogLine, parseLogLine } from './log-line.ts';
+import { joinEntries, type LogLine, parseLogLine } from './log-line.ts';
 
 const fatalText =
   /^(?:panic: |fatal error: |Error: |error: |flag provided but not defined|invalid value )|^command failed/;
@@ -8,7 +8,7 @@ const LAST_LINES = 10;
 
 /** The line that explains why a program exited, given the end of its log. Undefined if there is none. */
 export function exitErrorIn(texts: readonly string[]): string | undefined {
-  const lines = joined(texts.filter((text) => text.trim() !== '')).map(parseLogLine);
+  const lines = joinEntries(texts.filter((text) => text.trim() !== '')).map(parseLogLine);
   const last = lines.slice(-LAST_LINES);
   const found =
     lines.findLast(isFatal) ??
@@ -20,22 +20,6 @@ export function exitErrorIn(texts: readonly string[]): string | undefined {
 /** Like `exitErrorIn`, for a program that may not have exited. */
 export function fatalErrorIn(texts: readonly string[]): string | undefined {
   return texts.map(parseLogLine).some(isFatal) ? exitErrorIn(texts) : undefined;
-}
-
-/** klog writes a value of several lines between `<` and `>`, and other errors list their reasons after a colon. */
-function joined(texts: string[]): string[] {
-  return texts
-    .join('\n')
-    .replaceAll(
-      /=<((?:\n(?:\t| {2}).*)+)(?:\n >)?/g,
-      (_, value: string) => `=${JSON.stringify(inOneLine(value))}`,
-    )
-    .replaceAll(/^(?:Error|error): .*:(?:\n[ \t]+.*)+/gm, inOneLine)
-    .split('\n');
-}
-
-function inOneLine(text: string): string {
-  return text.trim().replaceAll(/\s*\n\s*/g, ' ');
 }
 
 function isFatal({ level, message }: LogLine): boolean {

@@ -50,6 +50,8 @@ function klogMessage(text: string): string {
     )
     .replace(/^Unhandled Error: /, '')
     .replace(/^\[core\] .*?grpc: addrConn\.createTransport failed to connect to .*? Err: /, '')
+    // CRI-O's long names would crowd out the reason and the pod.
+    .replaceAll(/ k8s_[\w.-]+(?:\([\da-f]{64}\))?|\([\da-f]{32}\)| time=\\*"[^"]*" level=error/g, '')
     .replace(/ event="&Event\{.*/s, '')
     .replaceAll(/ (?:logger|reflector|podUID)="[^"]*"|rpc error: code = Unknown desc = /g, '');
   return unescaped(structured);
@@ -81,4 +83,20 @@ function jsonFieldsOf(text: string): Record<string, unknown> | undefined {
     const head = /^(.*?),"(?:stacktrace|request|response)":/.exec(text)?.[1];
     return head === undefined ? undefined : jsonFieldsOf(`${head}}`);
   }
+}
+
+/** klog writes a value of several lines between `<` and `>`, and other errors list their reasons after a colon. */
+export function joinEntries(texts: string[]): string[] {
+  return texts
+    .join('\n')
+    .replaceAll(
+      /=<((?:\n(?:\t| {2}).*)+)(?:\n >)?/g,
+      (_, value: string) => `=${JSON.stringify(inOneLine(value))}`,
+    )
+    .replaceAll(/^(?:Error|error): .*:(?:\n[ \t]+.*)+/gm, inOneLine)
+    .split('\n');
+}
+
+function inOneLine(text: string): string {
+  return text.trim().replaceAll(/\s*\n\s*/g, ' ');
 }

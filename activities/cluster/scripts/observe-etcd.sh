@@ -160,6 +160,7 @@ cpr::report data.path "${ETCD_DATA_DIR#"$ROOT"}"
 cpr::report room "$(free_bytes_for "$ROOT/var/lib/etcd-recovery")"
 
 platform::report_etcd_pod
+cpr::report addresses "$(timeout 2 ip -o address show scope global 2>/dev/null || :)"
 
 if [ -f "$ETCD_MANIFEST" ]; then
     sed -E "s/$LOWERED_REVISION_LABEL/\"revision\"/" "$ETCD_MANIFEST" >"$WORK_DIR/manifest"

@@ -6,6 +6,7 @@
 # Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
 # each run once in a batch, and only anomalies are checked individually.
 # uses: container etcd-empty etcd-probe kubelet-credentials kubelet-issue kubelet-leftovers kubelet-log
+# uses: unit-dependencies
 
 NODE=$1
 window=$2
@@ -180,6 +181,7 @@ if [ -e "$STATE_DIR/lock" ] && ! flock -n -s 8 8<"$STATE_DIR/lock"; then
 else
     cpr::report lockHeld no
 fi
+cpr::report_output rescue leftovers::print_rescue
 leftovers::find_credentials
 cpr::report_file admin "$WORK_DIR/admin"
 if [ -s "$WORK_DIR/temporary" ]; then
@@ -267,4 +269,17 @@ if [ -s "$WORK_DIR/pods" ]; then
 elif [ -e "$WORK_DIR/pods.failed" ]; then
     cpr::report_file podsFailed "$WORK_DIR/pods.failed"
 fi
+
+# Reports the unit that keeps the kubelet or the container runtime from starting, if there is one.
+report_blocker() {
+    local runtime
+    if [[ $KUBELET_PROPERTIES != *SubState=running* ]] && dependencies::report kubelet.service; then
+        return 0
+    fi
+    if [ -e "$WORK_DIR/pods.failed" ] && runtime=$(node::runtime_unit); then
+        dependencies::report "$runtime.service" || :
+    fi
+}
+
+report_blocker
 cpr::finish ok

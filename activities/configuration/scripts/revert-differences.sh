@@ -3,12 +3,13 @@
 # has prepared the new files. The input has the line `config BASE64`, and one of these for each FILE, in order:
 #   write BASE64           the new content
 #   copy SOURCE SHA256     a copy on this node
+#   managed SHA256 [UNIT]  the content and mode in the node's MachineConfig, and the blocking unit that uses the file
 #   certs PKI NAME         kubeadm issues the certificate and its key
 #   kubeconfig PKI NAME    kubeadm issues the kubeconfig
 #   self-signed            openssl issues a serving certificate for this node, and its key
 #   remove                 the file is only kept with the other originals
 #   executable             only the mode changes
-# uses: file-changes restart kubeadm-phases
+# uses: file-changes restart kubeadm-phases machine-config unit-dependencies
 
 changes::begin "$1" "$2" revert-differences
 read -ra PROGRAMS <<<"$3"
@@ -18,7 +19,7 @@ PREPARED=$STEP_DIR/prepared
 
 if [ "$2" = rollback ]; then
     changes::restore
-    while read -r mode path; do
+    while read -r mode _ path; do
         chmod "$mode" "$ROOT$path"
     done < <(cat "$PREPARED/modes" 2>/dev/null || :)
     restart::programs "${PROGRAMS[@]}"
@@ -33,6 +34,29 @@ prepare_file() {
     echo "$2 $1" >>"$WORK_DIR/prepared/list"
 }
 
+# Arguments: PATH SHA256 NEW_SHA256
+prepare_managed() {
+    [ -d "$MANAGED_DIR" ] || machine_config::unpack || cpr::refuse "the node's MachineConfig could not be read"
+    [ "$(file::sha256 "$MANAGED_DIR$1")" = "$3" ] || cpr::refuse "the MachineConfig has changed since the plan was made"
+    chmod "${MANAGED_MODES[$1]}" "$MANAGED_DIR$1"
+    if [ "$2" != "$3" ]; then
+        prepare_file "$1" "$2" "$MANAGED_DIR$1"
+    fi
+    if [[ -e $ROOT$1 && $(stat -Lc %a "$ROOT$1") != "${MANAGED_MODES[$1]}" ]]; then
+        echo "$(stat -Lc %a "$ROOT$1") ${MANAGED_MODES[$1]} $1" >>"$WORK_DIR/prepared/modes"
+    fi
+}
+
+# A unit that the kubelet is waiting for still runs with the old files.
+restart_programs() {
+    if dependencies::find_blocker kubelet.service && [ "$BLOCKER_STATE" = waiting ] &&
+        grep -qxF "$BLOCKER" "$PREPARED/units"; then
+        systemctl daemon-reload
+        systemctl restart --no-block "$BLOCKER"
+    fi
+    restart::programs "${PROGRAMS[@]}"
+}
+
 # Arguments: PATH SHA256 METHOD [ARGUMENT...]
 prepare() {
     local directory key=${1%.crt}.key
@@ -44,6 +68,10 @@ prepare() {
     copy)
         [ "$(file::sha256 "$ROOT$4")" = "$5" ] || cpr::refuse "$4 has changed since the plan was made"
         prepare_file "$1" "$2" "$ROOT$4"
+        ;;
+    managed)
+        prepare_managed "$1" "$2" "$4"
+        echo "${5:-}" >>"$WORK_DIR/prepared/units"
         ;;
     certs | kubeconfig)
         directory=$(phases::issue "$WORK_DIR/kubeadm.yaml" "$ROOT$4" "$3" "$5") ||
@@ -63,7 +91,7 @@ prepare() {
         prepare_file "$1" "$2" "$WORK_DIR/new.crt"
         ;;
     remove) echo "$2 $1" >>"$WORK_DIR/prepared/list" ;;
-    executable) echo "$(stat -Lc %a "$ROOT$1") $1" >>"$WORK_DIR/prepared/modes" ;;
+    executable) echo "$(stat -Lc %a "$ROOT$1") a+x $1" >>"$WORK_DIR/prepared/modes" ;;
     *) cpr::fail "the input says nothing about $1" ;;
     esac
 }
@@ -74,7 +102,7 @@ prepare_all() {
     mapfile -t lines < <(base64 -d <<<"$CPR_INPUT")
     base64 -d <<<"${lines[0]#config }" >"$WORK_DIR/kubeadm.yaml"
     mkdir "$WORK_DIR/prepared"
-    touch "$WORK_DIR"/prepared/{list,modes}
+    touch "$WORK_DIR"/prepared/{list,modes,units}
     for ((i = 0; i < ${#FILES[@]}; i += 3)); do
         read -ra words <<<"${lines[i / 3 + 1]:-none}"
         prepare "${FILES[i]}" "${FILES[i + 1]}" "${words[@]}"
@@ -114,9 +142,9 @@ while read -r sum path; do
     fi
     DONE+="${DONE:+, }$path"
 done <"$PREPARED/list"
-while read -r _ path; do
-    chmod a+x "$ROOT$path"
+while read -r _ mode path; do
+    chmod "$mode" "$ROOT$path"
     DONE+="${DONE:+, }the mode of $path"
 done <"$PREPARED/modes"
-changes::once restart restart::programs "${PROGRAMS[@]}"
+changes::once restart restart_programs
 changes::finish "corrected $DONE. The replaced files are in ${STEP_DIR#"$ROOT"}/before"

@@ -1,7 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Option } from 'commander';
-import { DEFAULT_KUBERNETES, ETCD_OPERATORS, type EtcdOperator, hasOperators, KUBERNETES_MINORS, type KubernetesMinor, type LabVariant, MASTER_COUNTS, type Platform, PLATFORMS, type Runtime, RUNTIMES, whyUnsupported } from '../../../lib/lab-variants.ts';
+import {
+  DEFAULT_KUBERNETES,
+  ETCD_OPERATORS,
+  type EtcdOperator,
+  hasOperators,
+  KUBERNETES_MINORS,
+  type KubernetesMinor,
+  type LabVariant,
+  MASTER_COUNTS,
+  type Platform,
+  PLATFORMS,
+  type Runtime,
+  RUNTIMES,
+  whyUnsupported,
+} from '../../../lib/lab-variants.ts';
 import type { Declare } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';

@@ -97,6 +97,8 @@ export function kubeconfigText(name: string, { server, tls }: Credential, master
   const [ca, cert, key] = [tls.ca, tls.cert, tls.key].map((pem) => pem.toString('base64'));
   const endpoint = {
     server: url,
+    // The bundle has only the cluster's own signers, and a site may serve its own certificate under the external name.
+    ...(server.hostname.startsWith('api-int.') && { 'tls-server-name': server.hostname }),
     'certificate-authority-data': ca,
   };
   return stringify({

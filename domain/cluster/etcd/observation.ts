@@ -123,6 +123,8 @@ export interface EtcdHost {
   log: Record<EtcdLogSignature, number> & { startedEmpty?: number };
   /** The corruption is in the database, and not only in the WAL or a Raft snapshot. */
   databaseDamaged?: true;
+  /** The addresses of the network interfaces. Older scripts omit them. */
+  addresses?: string[];
   /**
    * The peer URL in the manifest, if a run can edit the manifest to join a cluster. This field and those below are set
    * only on platforms without an etcd operator.

@@ -25,5 +25,6 @@ export function describeRetainedData(
 function ageOf(changedAt: string, now: string): string {
   const hours = (Date.parse(now) - Date.parse(changedAt)) / 3_600_000;
   if (!(hours >= 1)) return 'less than an hour old';
+  if (hours < 2) return 'an hour old';
   return hours < 48 ? `${Math.floor(hours)} hours old` : `${Math.floor(hours / 24)} days old`;
 }

@@ -89,7 +89,7 @@ export type Misconfiguration =
   | { kind: 'peer-url-stale'; memberId: string; listed: string[]; configured: string[] };
 
 export type UnitMisconfiguration =
-  | { kind: 'unit-stopped' | 'unit-disabled' | 'unit-masked'; unit: string }
+  | { kind: 'unit-stopped' | 'unit-disabled' | 'unit-masked' | 'storage-damaged'; unit: string }
   | { kind: 'swap-enabled'; devices: string[] }
   | { kind: 'unit-flag-rejected'; unit: string; flag: string; file: string }
   | { kind: 'unit-gate-unknown'; unit: string; gate: string }

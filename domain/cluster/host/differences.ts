@@ -5,12 +5,22 @@ export interface MasterDifferences {
   items: Difference[];
   /** Why some files could not be compared. */
   incomplete?: string;
+  /** On OpenShift, the rendered MachineConfig on the node. */
+  machineConfig?: {
+    name: string;
+    /** The MachineConfig that the daemon last began to apply, if that is another one. */
+    updatingTo?: string;
+    /** Those of its files that the kubelet or the runtime reads. */
+    files: string[];
+  };
 }
 
 /** Where the expected content comes from. With `defaults`, most differences are deliberate. */
 export type Reference =
   | 'record'
   | 'installer'
+  | 'machine config'
+  | 'revision'
   | 'last working pod'
   | 'another master'
   | 'package'
@@ -30,6 +40,8 @@ export interface Difference {
   /** When the file was last written, by the node's clock. Absent if it is missing. */
   at?: string;
   reference: Reference;
+  /** The number of the static pod's revision, if that is the reference. */
+  revision?: number;
   /** `tuned`: a number other than a port has changed. */
   change: 'changed' | 'removed' | 'added' | 'tuned';
   /** A flag, or the path of a key: `--etcd-servers`, `spec.hostNetwork`. Absent for a whole file. */
@@ -71,6 +83,8 @@ export const onlyThis = 'only this is changed';
 export const referenceNames: Record<Reference, string> = {
   record: 'the last known good file',
   installer: "kubeadm's configuration",
+  'machine config': "the node's MachineConfig",
+  revision: 'the installed revision',
   'last working pod': 'the last working pod',
   'another master': 'a healthy master',
   package: "the package's file",

@@ -27,6 +27,9 @@ const aboutWorkload = [
   /Container creation error|[Cc]ontainer start failed|start failed in pod|&Container\{|Error syncing pod|[Mm]ountVolume\./,
 ];
 
+const controlPlanePod =
+  '(openshift-)?(etcd|kube-(apiserver|controller-manager|scheduler))-(?!guard|operator)';
+
 /** An error belongs to the first class that matches it. */
 const errorClasses = {
   conversion: { programs: ['kube-apiserver', ...controllers], pattern: /conversion webhook for / },
@@ -60,8 +63,11 @@ const errorClasses = {
   sandbox: {
     programs: ['kubelet'],
     // Only control plane pods match. They use the host's network, so the network plugin cannot be the reason.
-    pattern:
-      /Failed to create sandbox for pod.* pod="[\w-]+\/(openshift-)?(etcd|kube-(apiserver|controller-manager|scheduler))-(?!guard|operator)/,
+    pattern: new RegExp(`Failed to create sandbox for pod.* pod="[\\w-]+/${controlPlanePod}`),
+  },
+  container: {
+    programs: ['kubelet'],
+    pattern: new RegExp(`start failed in pod ${controlPlanePod}.*(Create|Run)ContainerError`),
   },
   image: {
     programs: ['kubelet'],
@@ -106,4 +112,12 @@ const connectionError = new RegExp(
 /** The error says that another component did not respond. */
 export function isAboutConnection(message: string): boolean {
   return connectionError.test(message);
+}
+
+const crioStorageError =
+  /layer not known|recreating the missing symlinks|\/containers\/storage\/overlay\S*:? .*(invalid argument|no such file|too many levels|invalid character|unexpected end|cannot unmarshal|readObjectStart|ReadArrayCB)/;
+
+/** Whether files in CRI-O's storage are lost or garbled. A full or failing disk has similar errors, but another remedy. */
+export function isCrioStorageError(message: string): boolean {
+  return crioStorageError.test(message) && !/no space left|read-only file|input\/output error/.test(message);
 }

@@ -69,8 +69,9 @@ export interface FileSystem {
   removable?: RemovableFile[];
 }
 
-/** A rotated log, an archived journal, a core dump or a downloaded package. */
+/** A rotated log, an archived journal, a core dump, a downloaded package or a dangling image. */
 export interface RemovableFile {
+  /** For an image, `sha256:` and its ID. */
   path: string;
   bytes: number;
 }

@@ -44,6 +44,8 @@ export interface KubeletEvidence {
   paths?: KubeletPaths;
   /** The container runtime's systemd unit, where there is a choice. */
   runtimeUnit?: string;
+  /** The unit that keeps the kubelet or the container runtime from starting. */
+  blocker?: BlockingUnit;
   /** etcd has no data here, and its manifest would create a new cluster instead of joining one. */
   etcdWouldStartEmpty?: true;
   /** Whether this master's kube-controller-manager is configured to sign CSRs. Absent if an operator configures it. */
@@ -222,6 +224,8 @@ export interface NodeLeftovers {
   runs: RunOnNode[];
   /** A cpr node script is running or hung. */
   lockHeld: boolean;
+  /** The rescue that holds the cluster lock and is still renewing it. */
+  rescue?: string;
   /** Data retained by etcd recoveries; absent if there is none. */
   etcd?: RetainedEtcdData[];
 }
@@ -258,4 +262,14 @@ export interface RunOnNode {
   quarantined: number;
   /** Paths of files that were being written when their script was killed. */
   halfWritten: string[];
+}
+
+export interface BlockingUnit {
+  /** The unit that cannot start: `kubelet.service`. */
+  blocks: string;
+  name: string;
+  /** `waiting`: it has been started, and has not finished. */
+  state: 'waiting' | 'failed' | 'masked' | 'not-found';
+  /** The line of its journal that most likely explains that. */
+  error?: string;
 }

@@ -52,7 +52,8 @@ export function runFacts(run: RunOnNode): string[] {
   const state = concluded === undefined ? 'no outcome recorded' : `recorded outcome "${concluded}"`;
   const times = restarts === 1 ? 'once' : `${restarts} times`;
   const restarted = restarts === 0 ? 'did not restart the kubelet' : `restarted the kubelet ${times}`;
-  const files = quarantined === 0 ? '' : `; ${quarantined} files are quarantined in ${directory}/quarantine`;
+  const count = quarantined === 1 ? '1 file is' : `${quarantined} files are`;
+  const files = quarantined === 0 ? '' : `; ${count} quarantined in ${directory}/quarantine`;
   return [
     ...(hasDirectory ? [`${directory}: ${state}; the run ${restarted}${files}`] : []),
     ...halfWritten.map((path) => `${path}: partially written by run ${runId}`),

@@ -107,7 +107,7 @@ function explainsItself(exit: Exit | undefined): boolean {
   );
 }
 
-function describeContainer({ name, restarts, lastExit, waiting }: ContainerState): string {
+export function describeContainer({ name, restarts, lastExit, waiting }: ContainerState): string {
   if (!lastExit) return `${name} is waiting: ${waiting}`;
   const { code, reason, error = waiting } = lastExit;
   const isGeneric = ['', 'Error', 'Completed'].includes(reason);

@@ -6,6 +6,7 @@ export type Part =
   | 'clock'
   | 'network'
   | 'certificates'
+  | 'services'
   | 'runtime'
   | 'kubelet'
   | 'manifests'
@@ -35,7 +36,8 @@ const graph: Record<Part, Dependencies> = {
   clock: { needs: [] },
   network: { needs: [] },
   certificates: { needs: [] },
-  runtime: { needs: ['resources'] },
+  services: { needs: ['resources'] },
+  runtime: { needs: ['services'] },
   kubelet: { needs: ['runtime', 'certificates'] },
   manifests: { needs: ['runtime', 'certificates'] },
   'etcd member': { needs: [...staticPod, 'machine', 'network', 'etcd'] },

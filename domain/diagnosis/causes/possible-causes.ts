@@ -26,8 +26,8 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
     'ContainerRuntimeFailing',
   ],
   ConnectionFailing: [expired, 'MastersMoved', 'KubeletHung', ...rollouts, ...etcdMemberFaults],
-  ApiEndpointDown: [expired],
-  ApiUnreachable: ['ClusterUnreachable'],
+  ApiEndpointDown: [expired, 'EndpointPodFailing'],
+  ApiUnreachable: ['ClusterUnreachable', 'EndpointPodFailing'],
 
   // Certificates.
   [expired]: ['ClockSkew'],
@@ -35,13 +35,20 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
   ClusterWasOff: [expired],
   CertificateRequestsWaiting: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
   KubeletCertificateEnding: [expired, 'ClusterWasOff', 'CertificateRequestsWaiting', 'SignerDown'],
-  KubeletClientCredentialLost: [expired, 'ClusterWasOff'],
-  KubeletAuthenticationFault: [expired, 'ClusterWasOff'],
+  KubeletClientCredentialLost: [expired, 'ClusterWasOff', 'UnitBlocked'],
+  KubeletAuthenticationFault: [expired, 'ClusterWasOff', 'UnitBlocked'],
 
   // Kubelets and runtimes.
-  ContainerRuntimeHung: ['ContainerRuntimeFailing'],
-  KubeletStopped: [expired, 'MasterUpdating', 'ContainerRuntimeFailing', 'KubeletCrashLooping'],
-  KubeletCutOff: ['MasterUpdating'],
+  UnitBlocked: ['MasterUpdating'],
+  ContainerRuntimeHung: ['UnitBlocked', 'ContainerRuntimeFailing'],
+  KubeletStopped: [
+    expired,
+    'MasterUpdating',
+    'UnitBlocked',
+    'ContainerRuntimeFailing',
+    'KubeletCrashLooping',
+  ],
+  KubeletCutOff: ['MasterUpdating', 'EndpointPodFailing'],
   StaticPodMisconfigured: [invalid],
   PodLogsUnavailable: ['CertificateRequestsWaiting', 'KubeletCertificateEnding'],
   WorkersNotReady: ['ClusterWasOff'],

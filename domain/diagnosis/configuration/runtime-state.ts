@@ -1,8 +1,50 @@
+import { isCrioStorageError } from '../../cluster/host/error-classes.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { hasOwnFiles } from '../../platform/index.ts';
 import { shellWord } from '../../shell.ts';
 import type { Explanation } from '../definition.ts';
 
-/** Faults in what the runtime stores. No runbook repairs them, because the images may exist nowhere else. */
-export function explainRuntimeState(node: string, error: string): Partial<Explanation> | undefined {
+/** Faults in what the runtime stores. */
+export function explainRuntimeState(
+  master: MasterObservation,
+  error: string,
+  observation: Observation,
+): Partial<Explanation> | undefined {
+  if (valueOf(master.host)?.units.runtime.name !== 'crio') return explainContainerd(master.name, error);
+  if (!isCrioStorageError(error)) return undefined;
+  const obstacle = whyNotWiped(master, observation);
+  return {
+    misconfiguration: { kind: 'storage-damaged', unit: 'crio' },
+    headline: `CRI-O's storage on ${master.name} is damaged`,
+    sentence: `CRI-O on ${master.name} cannot create containers, because its storage of images is damaged`,
+    fix: `${obstacle ? `cpr does not wipe it, because ${obstacle}. ` : ''}Make sure that the node can pull every image again, and drain it if you can. Then wipe the storage, on one master at a time.`,
+    commands: [
+      'sudo systemctl stop kubelet',
+      'sudo crictl --timeout 2m rmp -fa',
+      'sudo systemctl stop crio',
+      'sudo crio wipe -f',
+      "sudo sh -c 'rm -rf /var/lib/containers/storage/overlay*'",
+      'sudo systemctl start kubelet',
+    ],
+  };
+}
+
+/** Undefined if every image is known to be available, and the registry cannot depend on this master alone. */
+export function whyNotWiped(
+  { unavailableImages }: MasterObservation,
+  observation: Observation,
+): string | undefined {
+  if (hasOwnFiles(observation)) return 'it does so only on OpenShift';
+  if (observation.masters.length === 1) return 'this is the only master, and its registry may depend on it';
+  if (!unavailableImages) return 'the images were not checked';
+  if (!unavailableImages.known) return `the images could not be checked: ${unavailableImages.why}`;
+  const [first] = unavailableImages.value;
+  return first && `${first.image} cannot be pulled again: ${first.error}`;
+}
+
+/** No runbook repairs these, because the images may exist nowhere else. */
+function explainContainerd(node: string, error: string): Partial<Explanation> | undefined {
   const [, image] = /failed to get sandbox image "([^"]+)"/.exec(error) ?? [];
   if (image)
     return {
@@ -26,7 +68,7 @@ export function explainRuntimeState(node: string, error: string): Partial<Explan
 }
 
 export function isStorageError(error: string): boolean {
-  return storageFault('', error) !== undefined;
+  return isCrioStorageError(error) || storageFault('', error) !== undefined;
 }
 
 function storageFault(node: string, error: string): Pick<Explanation, 'headline' | 'sentence'> | undefined {

@@ -2,6 +2,8 @@ import type { HostConfiguration, UnitMisconfiguration } from '../../cluster/host
 import type { HostUnit } from '../../cluster/host/host.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
+import type { OnPlatform } from '../../platform/platform.ts';
 import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
 import type { Explanation } from '../definition.ts';
@@ -23,11 +25,26 @@ export function unknownGateIn(error: string): string | undefined {
   return /unrecognized feature gate: ([A-Za-z\d]+)/.exec(error)?.[1];
 }
 
-export function explainStoppedUnit(master: MasterObservation, program: 'kubelet' | 'runtime'): Explanation {
+/** Whether the unit should start at boot by itself, and does not. */
+export function isWronglyDisabled(
+  master: MasterObservation,
+  program: 'kubelet' | 'runtime',
+  on: OnPlatform,
+): boolean {
+  const isExpected = program === 'runtime' && platformOf(on).kubeletStartsRuntime;
+  return configurationOf(master)?.[program].unitFile === 'disabled' && !isExpected;
+}
+
+export function explainStoppedUnit(
+  master: MasterObservation,
+  program: 'kubelet' | 'runtime',
+  on: OnPlatform,
+): Explanation {
   const unit = valueOf(master.host)?.units[program].name ?? program;
   const state = configurationOf(master)?.[program].unitFile;
-  const isOff = state === 'disabled' || state === 'masked';
-  const misconfiguration: UnitMisconfiguration = { kind: isOff ? `unit-${state}` : 'unit-stopped', unit };
+  const isOff = state === 'masked' || isWronglyDisabled(master, program, on);
+  const off = state === 'masked' ? 'unit-masked' : 'unit-disabled';
+  const misconfiguration: UnitMisconfiguration = { kind: isOff ? off : 'unit-stopped', unit };
   const subject = program === 'kubelet' ? 'the kubelet' : 'the container runtime';
   const unitState = isOff ? `stopped and ${state}` : 'stopped';
   const atBoot = isOff ? `, and ${unit}.service is ${state}, so it does not start at boot` : '';

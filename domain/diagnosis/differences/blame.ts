@@ -31,6 +31,8 @@ export function blameOn(
   const chosen = all.filter(({ choice }) => choice === 'revert');
   if (own.length === 0 || chosen.length > 0) return result(chosen, false);
 
+  const named = namedByNode(master, own, all);
+  if (named) return result(named, true);
   const candidates = all.filter(
     (one) =>
       one.choice !== 'keep' &&
@@ -54,6 +56,22 @@ export function blameOn(
     likely.length > 0 ? withAmbiguity(likely) : mentioned.filter((one) => isReadBy(one, failing)),
     false,
   );
+}
+
+/**
+ * The differences that the node itself objects to. While a unit blocks the kubelet, only that unit's files can help.
+ * The machine-config daemon rejects every difference, but reports only the first. Undefined if neither applies.
+ */
+function namedByNode(
+  master: MasterObservation,
+  causes: Finding[],
+  all: Difference[],
+): Difference[] | undefined {
+  const candidates = all.filter(({ choice }) => choice !== 'keep');
+  const blocker = valueOf(master.kubelet)?.blocker;
+  if (blocker) return candidates.filter(({ symptoms }) => symptoms?.includes(blocker.name));
+  if (causes.some(({ code }) => code !== 'ConfigurationStuck')) return undefined;
+  return candidates.filter(({ reference }) => reference === 'machine config');
 }
 
 /**

@@ -11,7 +11,8 @@ export function describeBlame(node: string, { blamed, isCertain }: Blame): strin
 export function describeDifference(difference: Difference): string {
   const { path, defect, doubt, reference, setting, sha256, found, expected } = difference;
   if (defect ?? doubt) return `${path} ${defect ?? doubt}`;
-  if (setting === undefined) return sha256 === 'missing' ? `${path} is missing` : `${path} is empty`;
+  if (setting === undefined && found.length + expected.length === 0)
+    return sha256 === 'missing' ? `${path} is missing` : `${path} is empty`;
   const name = referenceNames[reference];
   if (found.length === 0) return `${path} lacks ${summaryOf(expected)}, which ${name} has`;
   if (expected.length === 0) return `${path} has ${summaryOf(found)}, which ${name} does not have`;

@@ -104,6 +104,8 @@ function causeOf(
 }
 
 function headlineFor(node: string, program: Program, { blamed, isCertain }: Blame): string {
+  if (isCertain && blamed.every(({ reference }) => reference === 'machine config'))
+    return `${node} has drifted from its MachineConfig`;
   if (blamed.every(({ readBy }) => readBy.length === 0))
     return `the administrator's kubeconfig on ${node} is unusable`;
   const verb = isCertain ? 'is' : 'may be';

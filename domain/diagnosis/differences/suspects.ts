@@ -1,6 +1,5 @@
 import { components, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { platformOf } from '../../platform/index.ts';
 import { isStorageError } from '../configuration/runtime-state.ts';
 import type { Finding, FindingCode } from '../finding.ts';
 import { faultsIn } from '../repairs/faults.ts';
@@ -32,6 +31,8 @@ const symptoms: Table = {
 
 /** Findings with an explanation of their own. Only a difference that is certain to be a fault replaces it. */
 const explained: Table = {
+  UnitBlocked: ['kubelet', 'runtime'],
+  ConfigurationStuck: ['kubelet', 'runtime'],
   ContainerRuntimeHung: ['runtime'],
   KubeletStopped: ['kubelet'],
   KubeletHung: ['kubelet'],
@@ -59,6 +60,7 @@ const explained: Table = {
 export function suspectsOf(cause: Finding, master: MasterObservation): readonly Program[] {
   const listed = symptoms[cause.code] ?? explained[cause.code];
   if (!listed || (cause.node ?? master.name) !== master.name) return [];
+  if (cause.code === 'ConfigurationStuck' && cause.node === undefined) return [];
   const blamed = cause.misconfiguration ? faultsIn(cause, master).map(({ program }) => program) : [];
   if (blamed.length > 0) return blamed;
   return cause.program ? [cause.program] : listed;
@@ -73,9 +75,8 @@ export function isExplained({ code, misconfiguration, errors = [] }: Finding): b
 }
 
 export function mastersToCompare(observation: Observation, causes: Finding[]): MasterObservation[] {
-  // Files are not compared if operators manage them, or while kubeadm is changing them for an upgrade.
-  const hasOwnFiles = platformOf(observation).members.manualRepairs.includes('manifest');
-  if (!hasOwnFiles || observation.installation?.isUpgrading) return [];
+  // kubeadm changes the files during an upgrade.
+  if (observation.installation?.isUpgrading) return [];
   return observation.masters.filter(
     (master) => master.host?.known && causes.some((cause) => suspectsOf(cause, master).length > 0),
   );

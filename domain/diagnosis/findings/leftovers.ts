@@ -130,7 +130,19 @@ export const leftoverFindings = {
 
 /** If the open runs are unknown, apparent leftovers may belong to a run that is still open. */
 function leftBehind(find: FindingDefinition['find']): FindingDefinition['find'] {
-  return (context) => occurrencesOf(find, context).map((found) => downgradeIfUncertain(found, context.open));
+  return (context) =>
+    occurrencesOf(find, context).map((found) =>
+      downgradeIfUncertain(duringRescue(found, context), context.open),
+    );
+}
+
+/** A rescue has its own Temporal server, so only its lock on the masters shows that its run is open. */
+function duringRescue(found: Occurrence, { masters }: DiagnosisContext): Occurrence {
+  const [rescue] = masters.flatMap(({ master }) => valueOf(master.kubelet)?.traces.rescue ?? []);
+  if (rescue === undefined) return found;
+  const { remedy: _, ...rest } = found;
+  const sentence = `${rescue} is running, and its changes are not final yet`;
+  return { ...rest, severity: 'info', headline: 'a rescue is running', sentence };
 }
 
 function downgradeIfUncertain(found: Occurrence, open: DiagnosisContext['open']): Occurrence {

@@ -6,6 +6,7 @@ import { failedContainerOf, hasOwnCrash } from '../programs.ts';
 
 /** The findings that report a failing program, even if no setting explains the failure. */
 const programsByFinding: Partial<Record<FindingCode, readonly Program[]>> = {
+  UnitBlocked: ['kubelet'],
   KubeletCrashLooping: ['kubelet'],
   ContainerRuntimeFailing: ['runtime'],
   EtcdMemberUnhealthy: ['etcd'],

@@ -1,8 +1,9 @@
 import type { ProgramFault } from '../../cluster/host/configuration.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { platformOf } from '../../platform/index.ts';
+import { hasOwnFiles } from '../../platform/index.ts';
 import { isCause } from '../causes/causes.ts';
+import { whyNotWiped } from '../configuration/runtime-state.ts';
 import type { Finding } from '../finding.ts';
 import { hasKnownCorrection, isStoppedUnit } from './corrections.ts';
 import { faultsIn } from './faults.ts';
@@ -14,7 +15,7 @@ export type ConfigurationRunbook = 'ConfigurationRepair' | 'ConfigurationRollbac
 export function withConfigurationRemedy(finding: Finding, observation: Observation): Finding {
   if (!isCause(finding) || finding.severity === 'info') return finding;
   // KubeletRestart would not enable the unit.
-  const isDisabled = finding.misconfiguration?.kind === 'unit-disabled' && hasOwnFiles(observation);
+  const isDisabled = finding.misconfiguration?.kind === 'unit-disabled';
   if ('runbook' in finding.remedy && !isDisabled) return finding;
   const faults = observation.masters.flatMap((master) =>
     faultsIn(finding, master).map((fault) => ({ master, fault })),
@@ -37,16 +38,14 @@ export function runbookFor(
   if (!master.kubelet.known || master.kubelet.value.etcdWouldStartEmpty) return undefined;
   if (fault.reverts) return 'ConfigurationRollback';
   if (!valueOf(master.host)?.configuration) return undefined;
-  if (!hasOwnFiles(observation)) return isStoppedUnit(fault) ? 'ConfigurationRepair' : undefined;
+  if (!hasOwnFiles(observation))
+    return isStoppedUnit(fault) || canWipe(master, fault, observation) ? 'ConfigurationRepair' : undefined;
   const files = suspectFiles(master, fault);
   if (files.length > 0 && rollbackBlockerOf(master, files) === undefined) return 'ConfigurationRollback';
   const found = fault.misconfiguration;
   return found && hasKnownCorrection(master, found, observation) ? 'ConfigurationRepair' : undefined;
 }
 
-/**
- * Whether the masters' files may be edited on the node. If not, operators manage them and would overwrite a correction.
- */
-export function hasOwnFiles(observation: Observation): boolean {
-  return platformOf(observation).members.manualRepairs.includes('manifest');
+function canWipe(master: MasterObservation, fault: ProgramFault, observation: Observation): boolean {
+  return fault.misconfiguration?.kind === 'storage-damaged' && whyNotWiped(master, observation) === undefined;
 }

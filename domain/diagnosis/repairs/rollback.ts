@@ -10,6 +10,7 @@ const notRolledBack: readonly Misconfiguration['kind'][] = [
   'unit-stopped',
   'unit-disabled',
   'unit-masked',
+  'storage-damaged',
   'manifest-duplicated',
   'node-name-changed',
   'endpoint-unresolved',

@@ -91,6 +91,10 @@ export const etcdRefusals = {
     nextStep:
       'For a new address, use AddressChange. Otherwise, restore the node’s etcd manifest or etcd certificates manually, then run `cpr recover` again if the member does not recover. Do not remove the member while etcd can start on that node.',
   },
+  NodeAddressMisselected: {
+    nextStep:
+      'Make the node choose its old address, as `cpr diagnose` shows. If the move is intended, remove the old address from the machine, then try again.',
+  },
   EtcdLayoutUnsupported: {
     nextStep:
       'Correct that on the master, then start again. If the disk returns read errors, replace it first.',

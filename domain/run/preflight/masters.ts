@@ -1,4 +1,5 @@
 import { healthFact } from '../../cluster/health-fact.ts';
+import { blockerErrors, describeBlocker } from '../../cluster/kubelet/blocker.ts';
 import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
@@ -253,6 +254,17 @@ export function checkEtcdData({ target: { kubelet, name } }: Pick<Situation, 'ta
     `etcd on ${name} has no data, so a recovered kubelet would start a new, empty etcd cluster`,
     [{ fact, source: kubelet.source }],
   );
+}
+
+/** A restart would wait for the same unit, or run a failed one again, which may reconfigure the network. */
+export function checkUnitsCanStart({ target: { kubelet, name } }: Pick<Situation, 'target'>): CheckResult {
+  const blocker = valueOf(kubelet)?.blocker;
+  if (!blocker) return undefined;
+  const because = describeBlocker(name, blocker);
+  return preflightFailure('UnitBlocked', because, [
+    ...blockerErrors(name, blocker),
+    { fact: because, source: kubelet.source },
+  ]);
 }
 
 /** The backup is only a few kilobytes, but a disk with less free space than this must be fixed first. */

@@ -9,6 +9,7 @@ import { failureOf, programNames, respondsLocally } from '../../diagnosis/progra
 import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import { faultsIn } from '../../diagnosis/repairs/faults.ts';
 import { type ConfigurationRunbook, runbookFor } from '../../diagnosis/repairs/propose.ts';
+import { hasOwnFiles } from '../../platform/index.ts';
 import { sentenceCase } from '../../text.ts';
 import { changedPodsOn, checkBackupSpace, checkUnlistedVoters } from '../preflight/masters.ts';
 import { checkListedMasters, kubeletConnected, nodeReady } from './conditions.ts';
@@ -57,6 +58,12 @@ export function restartedFor(fault: ProgramFault): Program[] {
 /** `restart::programs` in the node scripts stops the API server together with etcd. */
 export function withDependents(programs: Program[]): Program[] {
   return [...new Set([...programs, ...(programs.includes('etcd') ? (['kube-apiserver'] as const) : [])])];
+}
+
+function isFullyWorking(master: MasterObservation): boolean {
+  return (
+    valueOf(master.kubelet)?.healthz === 'answers' && components.every((one) => respondsLocally(master, one))
+  );
 }
 
 function othersServe(master: MasterObservation, { masters }: Observation): true | string {
@@ -112,7 +119,9 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
             (isComponent(program) || misconfiguration?.kind === 'cgroup-driver-mismatch') &&
             respondsLocally(master, isComponent(program) ? program : 'etcd'),
         );
-        const isNeeded = isServing && observation.masters.length > 1;
+        // Correcting drift on a master that works is not urgent.
+        const isDriftOnly = !hasOwnFiles(observation) && isFullyWorking(master);
+        const isNeeded = (isServing || isDriftOnly) && observation.masters.length > 1;
         return (isNeeded ? checkListedMasters(master, observation)?.because : undefined) ?? true;
       },
     },

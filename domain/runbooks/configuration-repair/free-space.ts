@@ -39,9 +39,12 @@ export function summaryOfDeletion(masters: MasterObservation[]): ScriptedSummary
   const nodes = listOf(masters.map(({ name }) => name));
   const files = masters.flatMap(filesToDelete);
   const restart = masters.some(needsRestart) ? ' Restarts the kubelet.' : '';
+  const images = files.some(({ path }) => path.startsWith('sha256:'))
+    ? ', and the images that have no name,'
+    : '';
   return {
     problem: `A disk on ${nodes} is full.`,
-    plan: `Delete the oldest rotated logs, core dumps and downloaded packages on ${nodes}: ${sizeOf(bytesIn(files))} in the listed files.`,
+    plan: `Delete the oldest rotated logs, core dumps and downloaded packages${images} on ${nodes}: ${sizeOf(bytesIn(files))} in the listed files.`,
     impact: `The files cannot be restored, so copy the audit logs among them first if you must keep those.${restart}`,
     afterwards: 'Limit what filled the disk, for example with --audit-log-maxbackup, or it will fill again.',
   };

@@ -1,5 +1,7 @@
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
+import { checkUnitsCanStart } from '../../run/preflight/masters.ts';
+import { commonRefusals } from '../../run/refusals.ts';
 import {
   checkChanges,
   commonPreflight,
@@ -11,6 +13,7 @@ import { listOf, sentenceCase } from '../../text.ts';
 import { faultsOn } from './corrections/correction.ts';
 import { corrections, correctionsOn } from './corrections/index.ts';
 import { freeSpace, isFreeingSpace, summaryOfDeletion } from './free-space.ts';
+import { isWiping, mayWipe, summaryOfWipe, wipeSteps } from './wipe-storage.ts';
 
 const filesAreEditable: Condition = {
   description: 'the files can be changed',
@@ -23,6 +26,13 @@ const filesAreEditable: Condition = {
   },
 };
 
+const unitsCanStart: Condition = {
+  description: 'no other unit keeps the kubelet or the runtime from starting',
+  advice: commonRefusals.UnitBlocked.nextStep,
+  // A full disk may be why that unit has failed.
+  check: (target) => isFreeingSpace(target) || (checkUnitsCanStart({ target })?.because ?? true),
+};
+
 export const configurationRepair = defineRunbook({
   name: 'ConfigurationRepair',
   title: 'Correct a setting that keeps a master from starting',
@@ -32,20 +42,24 @@ export const configurationRepair = defineRunbook({
     observation.masters.some(isFreeingSpace)
       ? isFreeingSpace(master)
       : faultsOn(master, observation).length > 0,
-  preflight: [filesAreEditable, ...commonPreflight(faultsOn)],
+  preflight: [filesAreEditable, unitsCanStart, mayWipe, ...commonPreflight(faultsOn)],
   summary({ nodes, observation }) {
     const masters = observation.masters.filter(({ name }) => nodes.includes(name));
     if (masters.some(isFreeingSpace)) return summaryOfDeletion(masters);
+    const problem = describeProblem(faultsOn, nodes, observation);
+    const wiped = masters.find((master) => isWiping(master, observation));
+    if (wiped) return { problem, ...summaryOfWipe(wiped.name) };
     const planned = masters.flatMap((master) => correctionsOn(master, observation));
     const distinct = (part: 'action' | 'impact') => [...new Set(planned.map((one) => one[part]))];
     return {
-      problem: describeProblem(faultsOn, nodes, observation),
+      problem,
       plan: sentenceCase(`on ${listOf(nodes)}, ${distinct('action').join('; ')}.`),
       impact: distinct('impact').join(' '),
     };
   },
   steps: [
     freeSpace,
+    ...wipeSteps,
     ...corrections.map(({ plan, undo, ...step }) =>
       scriptStep({
         ...step,
@@ -55,7 +69,12 @@ export const configurationRepair = defineRunbook({
         rollback: { script: step.script, description: undo },
       }),
     ),
-    verifyControlPlane(faultsOn),
-    { ...checkChanges, when: (master) => !isFreeingSpace(master) },
+    { ...verifyControlPlane(faultsOn), when: (master, observation) => !isWiping(master, observation) },
+    // Pulling the images takes much longer than a restart.
+    { ...verifyControlPlane(faultsOn), id: 'pulled', timeoutSeconds: 1200, when: isWiping },
+    {
+      ...checkChanges,
+      when: (master, observation) => !isFreeingSpace(master) && !isWiping(master, observation),
+    },
   ],
 });

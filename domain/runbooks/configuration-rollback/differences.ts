@@ -33,7 +33,10 @@ export function revertChanges(blame: Blame): Change[] {
       what: all[0].path,
       from: all[0].sha256,
       to: `without the ${noun} ${listOf(all.map(({ id }) => id))}`,
-      diff: all.flatMap((one) => (one.setting === undefined ? `(${one.correction})` : diffOf(one))),
+      diff: all.flatMap((one) => [
+        ...diffOf(one),
+        ...(one.setting === undefined ? [`(${one.correction})`] : []),
+      ]),
     };
   });
 }
@@ -45,12 +48,15 @@ export function summaryOfReverts(
 ): Omit<ScriptedSummary, 'problem'> {
   const blamed = blames.flatMap((blame) => byFile(blame).flat());
   const files = listOf([...new Set(blamed.map(({ path }) => path))]);
+  const isWhole = blamed.some(({ reference }) => reference === 'machine config' || reference === 'revision');
   const notes = [
     ...blamed.flatMap(({ consequence }) => (consequence ? `you chose this although ${consequence}` : [])),
     ...blamed.flatMap(({ correction, setting }) => (setting && correction !== onlyThis ? correction! : [])),
   ].map((note) => asSentence(note));
   return {
     plan: `Correct ${files} on ${listOf(nodes)}. If that does not help, put the current files back.`,
-    impact: [restarts, ...new Set(notes), 'Other settings stay as they are.'].join(' '),
+    impact: [restarts, ...new Set(notes), `Other ${isWhole ? 'files' : 'settings'} stay as they are.`].join(
+      ' ',
+    ),
   };
 }

@@ -1,6 +1,7 @@
 import type { FileChange } from '../../cluster/host/changes.ts';
 import type { Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
 import { programNames } from '../../diagnosis/programs.ts';
 import { suspectFiles } from '../../diagnosis/repairs/rollback.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
@@ -22,7 +23,7 @@ const faultsOn = faultsFor('ConfigurationRollback');
 export const configurationRollback = defineRunbook({
   name: 'ConfigurationRollback',
   title: 'Restore the last known good configuration',
-  platforms: ['kubeadm'],
+  platforms: ['kubeadm', 'openshift'],
   repairsOutage: true,
   select: (master, observation) => faultsOn(master, observation).length > 0,
   preflight: commonPreflight(faultsOn),
@@ -33,7 +34,10 @@ export const configurationRollback = defineRunbook({
       ...masters.flatMap((one) => restartedOn(one, observation)),
     ]);
     const problem = describeProblem(faultsOn, nodes, observation);
-    const restarts = `Restarts ${listOf([...programs].map((program) => programNames[program]))}.`;
+    const restarts = [
+      `Restarts ${listOf([...programs].map((program) => programNames[program]))}.`,
+      ...new Set(masters.flatMap(rerunUnits)),
+    ].join(' ');
     const blames = masters.flatMap((master) => blameOf(master, observation) ?? []);
     if (blames.length > 0) return { problem, ...summaryOfReverts(blames, nodes, restarts) };
     return {
@@ -76,6 +80,13 @@ export const configurationRollback = defineRunbook({
     checkChanges,
   ],
 });
+
+function rerunUnits({ kubelet }: MasterObservation): string[] {
+  const name = valueOf(kubelet)?.blocker?.name;
+  if (name === undefined) return [];
+  const effect = name === 'ovs-configuration.service' ? ", which reconfigures the node's network" : '';
+  return [`Runs ${name} again${effect}.`];
+}
 
 function filesOn(master: MasterObservation, observation: Observation): FileChange[] {
   return [...new Set(faultsOn(master, observation).flatMap((fault) => suspectFiles(master, fault)))];

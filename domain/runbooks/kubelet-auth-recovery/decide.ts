@@ -15,6 +15,7 @@ import {
   checkManifests,
   checkOtherMasters,
   checkRemediators,
+  checkUnitsCanStart,
   type Situation,
 } from '../../run/preflight/masters.ts';
 import { priorFaultsOf } from '../../run/prior-faults.ts';
@@ -102,7 +103,12 @@ function evaluateStrategy(input: StrategyInput, decision: KubeletDecision): Deci
       evidence,
     );
   }
-  const late = firstPreflightFailure(input, [checkEtcdData, checkManifests, checkBackupSpace]);
+  const late = firstPreflightFailure(input, [
+    checkUnitsCanStart,
+    checkEtcdData,
+    checkManifests,
+    checkBackupSpace,
+  ]);
   if (late) return refuseFor(late);
   const plan = adminRefusal(input) ?? planFor(input, strategy, decision);
   return 'kind' in plan ? plan : propose(plan, evidence);

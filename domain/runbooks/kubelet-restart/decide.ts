@@ -2,11 +2,12 @@ import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import { evidenceFrom, factOf, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
-import { onPlatform, platformOf } from '../../platform/index.ts';
+import { onPlatform } from '../../platform/index.ts';
 import {
   checkEtcdData,
   checkOtherMasters,
   checkRemediators,
+  checkUnitsCanStart,
   type Situation,
 } from '../../run/preflight/masters.ts';
 import { checkApiReachable } from '../../run/preflight/observation.ts';
@@ -133,8 +134,12 @@ function checkMaster(
   // A remediator cannot act without the API.
   const remediators = observation.api.known ? [checkRemediators] : [];
   return (
-    firstPreflightFailure(situation, [checkOtherMasters, ...remediators, checkEtcdData]) ??
-    checkStaticPods(found, target)
+    firstPreflightFailure(situation, [
+      checkUnitsCanStart,
+      checkOtherMasters,
+      ...remediators,
+      checkEtcdData,
+    ]) ?? checkStaticPods(found, target)
   );
 }
 
@@ -203,7 +208,6 @@ function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan {
       ...priorFaultRisks(node, pins),
       `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
       'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
-      ...platformOf(pins).advice.sshRisks(node),
     ],
     pins,
   };

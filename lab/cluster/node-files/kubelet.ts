@@ -2,7 +2,10 @@ import { stringify } from 'yaml';
 import { BOOTSTRAP_KUBECONFIG, KUBELET_KUBECONFIG, MANIFESTS } from './paths.ts';
 
 /** `/etc/kubernetes/kubelet.conf`: OpenShift's settings, followed by those of a small lab without a registry. */
-export function kubeletConfig(cgroupDriver: string, runtime = 'unix:///run/containerd/containerd.sock'): string {
+export function kubeletConfig(
+  cgroupDriver: string,
+  runtime = 'unix:///run/containerd/containerd.sock',
+): string {
   return stringify({
     apiVersion: 'kubelet.config.k8s.io/v1beta1',
     kind: 'KubeletConfiguration',

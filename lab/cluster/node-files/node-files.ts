@@ -1,10 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { REGISTRY } from '../../base/images.ts';
 import { currentAddress } from '../../node/address.ts';
 import { cgroupDriver, hierarchies } from '../../node/cgroups.ts';
 import type { NodeFile } from '../../node/files.ts';
 import { sshNodeFiles } from '../../node/ssh.ts';
-import { apiIntName, ETCD_TOOLS, INFRA, KNOWN_NODES, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
+import { machineConfigFiles, NETWORK_DIRECTORY } from '../../rhcos/machine-config.ts';
+import { registryFiles } from '../../rhcos/registry.ts';
+import {
+  apiIntName,
+  ETCD_TOOLS,
+  INFRA,
+  KNOWN_NODES,
+  type LabSettings,
+  MASTERS,
+  WORKER,
+} from '../../settings.ts';
 import { auditPolicy } from '../api/audit-log.ts';
 import { type ClusterPki, pairOf, SERVER_CA } from '../certificates/cluster-pki.ts';
 import { ETCD_SCRIPTS } from '../static-pods/etcd.ts';
@@ -14,9 +25,6 @@ import type { ManifestInput } from '../static-pods/pod.ts';
 import { kubeconfig, type KubeconfigParts } from './kubeconfig.ts';
 import { imagesUnit, kubeletConfig, kubeletUnit } from './kubelet.ts';
 import { endpointFiles } from './load-balancer.ts';
-import { registryFiles } from '../../rhcos/registry.ts';
-import { machineConfigFiles, NETWORK_DIRECTORY } from '../../rhcos/machine-config.ts';
-import { REGISTRY } from '../../base/images.ts';
 import * as paths from './paths.ts';
 
 export const WANTS = 'etc/systemd/system/multi-user.target.wants';

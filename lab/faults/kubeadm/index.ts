@@ -5,6 +5,7 @@ import { etcdAllCorrupt, outage, QUORUM_LOST } from '../etcd/outage.ts';
 import type { Fault } from '../fault.ts';
 import { kubeletStopped } from '../kubelet/unit.ts';
 import { kubeletHung, nodeFrozen, nodeOff, runtimeHung, sshClosed } from '../node/unresponsive.ts';
+import { randomEdit } from '../random/random-edit.ts';
 import {
   certificatesExpired,
   certificatesExpiredAfterShutdown,
@@ -14,7 +15,6 @@ import {
 } from './certificates.ts';
 import { endBackOff, untilAllHealthy } from './control-plane.ts';
 import { etcdSplit } from './etcd.ts';
-import { randomEdit } from './random-edit.ts';
 import { powerCutStaleDatabase } from './stale-database.ts';
 
 /** With kubeadm, an API server uses only its own member, and a master's kubelet only its own API server. */

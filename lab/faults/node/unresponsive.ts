@@ -3,7 +3,7 @@ import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { hierarchies, setFrozen } from '../../node/cgroups.ts';
 import type { Fault } from '../fault.ts';
-import { restartKubelet } from '../shared/kubelet-unit.ts';
+import { restartKubelet, runtimeUnit } from '../shared/kubelet-unit.ts';
 import { on, repairing, showNodeNotReady } from '../shared/node-health.ts';
 import { powerOff, switchOn } from '../shared/power.ts';
 
@@ -147,8 +147,4 @@ function hung({ unitOf, probeCommand, restart, ...texts }: Hung): Fault {
 
     healByForce: repairing(restart),
   };
-}
-
-function runtimeUnit({ runtime }: Lab): string {
-  return runtime === 'cri-o' ? 'crio' : runtime;
 }

@@ -16,6 +16,7 @@ import {
 import { HOSTS, hostStatus, machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
 import { makeCordonedWorker, removeWorker } from '../../platform/workers.ts';
+import { MASTERS } from '../../settings.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 
@@ -115,7 +116,7 @@ async function upgrade(lab: Lab): Promise<void> {
 /** Updating: one of three masters has the new configuration, and the second is being updated. */
 function poolStatus(updating: 'True' | 'False'): object {
   const now = new Date();
-  const [master] = machineConfigPools(now);
+  const [master] = machineConfigPools(MASTERS, now);
   const settled = master?.body.status as { conditions: Condition[] };
   if (updating === 'False') return settled;
   const reports = [

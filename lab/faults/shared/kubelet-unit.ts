@@ -23,3 +23,15 @@ async function startUnit(lab: Lab, node: string, verb: 'start' | 'restart'): Pro
   await on(lab, node, 'systemctl', 'reset-failed', 'kubelet');
   await on(lab, node, 'systemctl', verb, '--no-block', 'kubelet');
 }
+
+export function runtimeUnit({ runtime }: Lab): string {
+  return runtime === 'cri-o' ? 'crio' : runtime;
+}
+
+/** Most programs read their files only when they start. */
+export async function restartEverything(lab: Lab, node: string): Promise<void> {
+  const script = `systemctl stop kubelet; crictl ps -q | xargs -r crictl stop -t 0
+    systemctl daemon-reload; systemctl reset-failed; timeout 20 systemctl restart ${runtimeUnit(lab)}
+    timeout 20 systemctl start kubelet`;
+  await lab.sh(node, ['bash', '-c', script]);
+}

@@ -56,6 +56,20 @@ export async function moveNode(lab: Lab, node: string, to: string): Promise<void
 
 /** Reloads the load balancer. Open connections are not affected. */
 export async function configureEndpoint(lab: Lab, endpoint?: Endpoint): Promise<void> {
-  await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, { masters: lab.masters, ...endpoint }));
+  await overwrite(
+    lab,
+    INFRA,
+    `/${HAPROXY_CONFIG}`,
+    haproxyConfig(lab.settings, { masters: lab.masters, ...endpoint }),
+  );
   await on(lab, INFRA, 'systemctl', 'reload', 'haproxy');
+}
+
+export async function reboot(lab: Lab, node: string): Promise<void> {
+  await on(lab, node, 'sync', '-f', '/etc', '/var/lib');
+  await powerOff(lab, [node]);
+  await switchOn(lab, node);
+  await waitUntil(`${node} has booted`, async () => (await lab.ssh(node, ['true'])).code === 0 || 'not yet', {
+    withinMs: 120_000,
+  });
 }

@@ -1,7 +1,7 @@
 import type { Metadata } from '../../cluster/api/objects.ts';
+import type { LabSettings } from '../../settings.ts';
 import { kinds } from '../crds/index.ts';
 import type { Kind } from '../crds/schema.ts';
-import type { LabSettings } from '../../settings.ts';
 
 /** An object with its status. `path` is its collection's path. */
 export interface PlatformObject {

@@ -12,7 +12,10 @@ const api = 'kube-apiserver';
 const timeout = 'Error creating leases: error creating storage factory: context deadline exceeded';
 
 /** The pattern matches the cause's sentence, first error and commands. */
-const cases: Record<Misconfiguration['kind'], [RegExp, (master: BreakableMaster) => unknown]> = {
+const cases: Record<
+  Exclude<Misconfiguration['kind'], 'storage-damaged'>,
+  [RegExp, (master: BreakableMaster) => unknown]
+> = {
   'unit-stopped': [/systemctl start containerd/, (on) => on.stop('runtime', 'enabled')],
   'unit-disabled': [/disabled.*enable --now kubelet/, (on) => on.stop('kubelet', 'disabled')],
   'unit-masked': [/unmask containerd/, (on) => on.stop('runtime', 'masked')],

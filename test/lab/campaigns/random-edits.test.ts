@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { drawMistake } from '../../../lab/faults/kubeadm/mistakes.ts';
-import { filesOf, makeMistake, randomEdit, undoMistake } from '../../../lab/faults/kubeadm/random-edit.ts';
+import { drawMistake } from '../../../lab/faults/random/mistakes.ts';
+import { filesOf, makeMistake, randomEdit, undoMistake } from '../../../lab/faults/random/random-edit.ts';
 import { silentProgress } from '../../../lib/progress.ts';
 import {
   deliberateEditsOn,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { messageOf } from '../../../domain/text.ts';
 import { notReady } from '../../../lab/cluster/api/health.ts';
-import type { Mistake } from '../../../lab/faults/kubeadm/mistakes.ts';
+import type { Mistake } from '../../../lab/faults/random/mistakes.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../lab/lab.ts';
 

@@ -8,6 +8,7 @@ import type {
 } from '../../../../domain/cluster/etcd/observation.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
 import { count, hash, linesOf, requireValue, type Values } from '../../../connections/node/script-values.ts';
+import { parseAddresses } from '../../host/parse-configuration.ts';
 
 /**
  * Checks the headers of etcd's files, which `observe-etcd.sh` sends in hexadecimal. Undefined means no fault was found.
@@ -28,6 +29,7 @@ export function parseHost(values: Values): EtcdHost {
     certificates: parseCertificateFiles(requireValue(values, 'certificates')),
     log: parseLog(requireValue(values, 'log')),
     ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
+    ...(values['addresses'] && { addresses: parseAddresses(values['addresses']) }),
     ...parseWithoutOperator(values),
     ...parseImage(values),
   };

@@ -4,6 +4,7 @@ import type {
   ConfigurationRecord,
   HostChanges,
   MachineFacts,
+  PackageChange,
 } from '../../../../domain/cluster/host/changes.ts';
 import { components } from '../../../../domain/cluster/host/programs.ts';
 import { messageOf } from '../../../../domain/text.ts';
@@ -80,9 +81,21 @@ function changesIn(values: Values, files: Map<string, NodeFile>): HostChanges {
     record: recordOf(value('generation'), value('damage'), recorded.facts),
     current: current.facts,
     files: compared,
-    packages: parsePackages(value('packages'), value('zone'), sinceMs),
+    packages: [
+      ...parsePackages(value('packages'), value('zone'), sinceMs),
+      ...parseMachineConfig(values['changes.machineConfig'] ?? '', sinceMs),
+    ],
     ...(value('incomplete') && { incomplete: redact(value('incomplete')) }),
   };
+}
+
+/** On OpenShift, packages and their configuration arrive together, as a rendered MachineConfig. */
+function parseMachineConfig(text: string, sinceMs: number): PackageChange[] {
+  const [, seconds, name] = /^(\d{1,11})\n([\w.-]{1,253})$/.exec(text) ?? [];
+  const atMs = Number(seconds) * 1000;
+  return name && atMs > sinceMs
+    ? [{ name: 'MachineConfig', at: new Date(atMs).toISOString(), to: name }]
+    : [];
 }
 
 function recordOf(name: string, damage: string, facts: MachineFacts): ConfigurationRecord {

@@ -214,11 +214,13 @@ function shownLines(
       !isOwnValue(line) &&
       !/\bvalue:/.test(line));
   const publicLines = expected.filter(isPublic);
-  const show = (lines: string[]) => [
-    ...lines.slice(0, MAX_LINES).map((line) => redactAgainst(line, publicLines)),
-    ...(lines.length > MAX_LINES ? [`… and ${lines.length - MAX_LINES} more lines`] : []),
-  ];
+  const show = (lines: string[]) => firstLines(lines, (line) => redactAgainst(line, publicLines));
   return { found: show(found), expected: show(expected) };
+}
+
+export function firstLines(lines: string[], redactLine: (line: string) => string): string[] {
+  const more = lines.length > MAX_LINES ? [`… and ${lines.length - MAX_LINES} more lines`] : [];
+  return [...lines.slice(0, MAX_LINES).map((line) => redactLine(line)), ...more];
 }
 
 const amount = /[=:]\s*["']?\d[\d.]*[a-zA-Z%]{0,2}(\d+[ms])*["']?$/;

@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import type { Difference, MasterDifferences } from '../../../../domain/cluster/host/differences.ts';
 import { components } from '../../../../domain/cluster/host/programs.ts';
+import { hasOwnFiles } from '../../../../domain/platform/index.ts';
+import type { OnPlatform } from '../../../../domain/platform/platform.ts';
 import { messageOf } from '../../../../domain/text.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
 import { linesOf, numbered, requireValue, type Values } from '../../../connections/node/script-values.ts';
@@ -9,6 +11,7 @@ import { hostPathOf, settingsOf } from '../changes/manifest-settings.ts';
 import { adaptedText, type Master } from '../changes/other-master.ts';
 import { compareCredentials } from './compare-credentials.ts';
 import { compareFile, type Comparison } from './compare-file.ts';
+import { compareManagedFiles, readerOf } from './compare-managed.ts';
 import { comparePrograms } from './compare-programs.ts';
 import { parseCredentials, serverNamesIn } from './credentials.ts';
 import { fileFlagsOf } from './defects.ts';
@@ -24,21 +27,52 @@ export interface ComparedMaster {
   config: string;
 }
 
-export interface CompareOptions {
+export interface CompareOptions extends OnPlatform {
   transport: NodeTransport;
   signal: AbortSignal;
   master: Master;
   /** A master that works, if there is one. */
   healthy: Master | undefined;
   hasOtherMasters: boolean;
+  /** The unit that keeps the kubelet from starting. */
+  blocker?: string | undefined;
 }
 
 const TIMEOUT_MS = 25_000;
 /** Limits the number of differences, because the observation is stored in Temporal. */
 const MAX_DIFFERENCES = 60;
 
-/** Compares a kubeadm master with its references. Takes two round trips, and changes nothing. */
-export async function compareMaster(options: CompareOptions): Promise<ComparedMaster> {
+/** Compares a master with its references. Takes up to two round trips, and changes nothing. */
+export function compareMaster(options: CompareOptions): Promise<ComparedMaster> {
+  return hasOwnFiles(options) ? compareOwnFiles(options) : compareWithOwnCopies(options);
+}
+
+async function compareWithOwnCopies({
+  transport,
+  signal,
+  master,
+  blocker,
+}: CompareOptions): Promise<ComparedMaster> {
+  const { name: node } = master;
+  const call = { runId: 'observe', signal, timeoutMs: TIMEOUT_MS, node, args: [node] };
+  const values = await transport.run({ ...call, script: 'read-managed-files.sh' });
+  const { config: name, lastUpdate, managed = '', configError } = values;
+  const incomplete = name === undefined && `/etc/machine-config-daemon/currentconfig ${configError}`;
+  const result = resultOf(compareManagedFiles(values, blocker), '', incomplete);
+  if (name === undefined) return result;
+  result.differences.machineConfig = {
+    name: verbatim(name),
+    ...(lastUpdate && lastUpdate !== name && { updatingTo: verbatim(lastUpdate) }),
+    files: linesOf(managed)
+      .filter(readerOf)
+      .toSorted()
+      .slice(0, MAX_DIFFERENCES)
+      .map((path) => verbatim(path)),
+  };
+  return result;
+}
+
+async function compareOwnFiles(options: CompareOptions): Promise<ComparedMaster> {
   const { transport, signal, master, healthy, hasOtherMasters } = options;
   const common = { runId: 'observe', signal, timeoutMs: TIMEOUT_MS };
   const read = async ({ name: node }: Master, ...args: string[]) =>

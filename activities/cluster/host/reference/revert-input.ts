@@ -1,3 +1,4 @@
+import { hasOwnFiles, onPlatform } from '../../../../domain/platform/index.ts';
 import { failure } from '../../../common/failure.ts';
 import type { ClusterAccess } from '../../../connections/api/cluster-api.ts';
 import { observeControlPlane } from '../../control-plane/observe-control-plane.ts';
@@ -16,13 +17,13 @@ export async function revertInput(access: ClusterAccess, node: string, files: st
 }
 
 /**
- * Finds a healthy master to compare with. A cluster with one master is not observed, because there is no other, and the
+ * Finds a healthy master to compare with. A kubeadm cluster with one master is not observed, because there is no other, and the
  * observation would prolong the outage.
  */
 async function currentRoleOf({ cluster, transport, signal }: ClusterAccess, node: string): Promise<Role> {
   const master = { name: node, address: cluster.masters[node]!.address };
-  if (Object.keys(cluster.masters).length === 1)
-    return { master, healthy: undefined, hasOtherMasters: false };
+  if (Object.keys(cluster.masters).length === 1 && hasOwnFiles(cluster))
+    return { master, healthy: undefined, hasOtherMasters: false, ...onPlatform(cluster) };
   return roleOf(master, await observeControlPlane(cluster, transport, signal, { withHosts: true }));
 }
 

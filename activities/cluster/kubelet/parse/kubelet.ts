@@ -23,6 +23,7 @@ import {
 } from '../../../connections/node/script-values.ts';
 import { readCertificate } from '../../control-plane/parse/certificates.ts';
 import { parseView } from '../../etcd/parse/member-view.ts';
+import { parseBlocker } from './blocker.ts';
 import { parseCredentials } from './credentials.ts';
 import { parseInstallation } from './installation.ts';
 import { parseLeftovers } from './leftovers.ts';
@@ -71,6 +72,7 @@ export function parseNodeObservation(values: Values): NodeObservation {
       },
       ...parseHealthz(values['health.kubelet.code'] ?? ''),
       ...parseServing(values['servingPem']),
+      ...parseBlocker(values),
       ...layout,
     },
     installation: parseInstallation(values),

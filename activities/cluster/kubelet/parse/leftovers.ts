@@ -18,6 +18,7 @@ export function parseLeftovers(values: Values): NodeLeftovers {
   return {
     runs: [...runs.values()],
     lockHeld: requireValue(values, 'lockHeld') !== 'no',
+    ...(values['rescue'] && { rescue: redact(values['rescue'].trim(), 200) }),
     ...(etcd.length === 0 ? {} : { etcd }),
   };
 }

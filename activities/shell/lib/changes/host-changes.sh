@@ -1,6 +1,6 @@
 # Reports the tracked files and their earlier versions, which activities/host/changes/ compares. Read-only.
 # Of a secret file, only its hash and its public parts leave the node.
-# uses: record-store container
+# uses: record-store container machine-config
 
 # The role of each file and copy to report, by path.
 declare -A REPORTED_ROLES=()
@@ -51,6 +51,7 @@ comparison::collect() {
     comparison::report_encryption
     if tracked::is_generated; then
         cpr::report changes.generated yes
+        cpr::report changes.machineConfig "$(stat -c %Y "$MACHINE_CONFIG" && machine_config::name || :)"
     elif [[ -n $RECORD_NAME || ${#CHANGED_ORIGINALS[@]} != 0 ]]; then
         comparison::report_usage
     fi

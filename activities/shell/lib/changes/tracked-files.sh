@@ -157,7 +157,10 @@ tracked::find_all() {
     tracked::add_unit runtime "$1"
     case $1 in
     containerd) tracked::add_containerd ;;
-    crio) tracked::add_configuration runtime "$ROOT"/etc/crio/crio.conf{,.d/*} ;;
+    crio)
+        tracked::add_configuration runtime "$ROOT"/etc/crio/crio.conf{,.d/*}
+        tracked::add runtime configuration "$ROOT"/etc/containers/{registries.conf{,.d/*.conf},storage.conf,policy.json}
+        ;;
     esac
     for file in "$MANIFEST_DIR"/*; do
         if [ -f "$file" ]; then

@@ -23,7 +23,8 @@ disks::report() {
         fi
         if [ -z "${searched[$id]:-}" ]; then
             searched[$id]=yes
-            if ((free * 10 < blocks && size * free < 2 ** 31)); then
+            # The kubelet evicts pods below 15%, however large the disk is.
+            if ((free * 100 < blocks * 15)); then
                 cpr::report "disk.$number.files" "$(disks::large_files "$directory")"
                 cpr::report "disk.$number.removable" "$(disks::removable_files "$directory")"
             elif ((free_inodes * 30 < inodes)); then
@@ -49,10 +50,11 @@ disks::search() {
 }
 
 # Prints "BYTES COUNT DIRECTORY" for the three directories with the most data, and "BYTES 1 FILE" for a directory whose
-# largest file has most of it. etcd's own files are left out, so that nobody deletes them.
+# largest file has most of it. etcd's files, image layers and ostree's objects are left out, so that nobody deletes them.
 # Arguments: DIRECTORY
 disks::large_files() {
-    disks::search "$1" -type f -size +256k -not -path '*/member/*' -not -name '*.wal' -printf '%i %s %p\n' |
+    disks::search "$1" -regextype posix-extended -regex '.*/(containers/storage|containerd/io[.].*|sysroot/ostree)' -prune \
+        -o -type f -size +256k -not -path '*/member/*' -not -name '*.wal' -printf '%i %s %p\n' |
         awk '!seen[$1]++ {
                 file = directory = substr($0, length($1 $2) + 3)
                 sub(/\/[^\/]*$/, "", directory)
@@ -66,13 +68,16 @@ disks::large_files() {
             }' | sort -rn | awk 'NR <= 3'
 }
 
-# Prints "BYTES PATH" for the oldest files on the device that are safe to lose.
+# Prints "BYTES PATH" for the oldest files on the device that are safe to lose, and then for its dangling images.
 # Arguments: DIRECTORY
 disks::removable_files() {
     local device
     device=$(stat -c %d -- "$1")
     removable::find "${REMOVABLE_DIRECTORIES[@]/#/$ROOT}" | sort -n |
         awk -v device="$device" -v root="$ROOT" '$2 == device && ++count <= 200 { print $3, substr($4, length(root) + 1) }'
+    if [ "$(stat -c %d "$ROOT/var/lib/containers/storage" 2>/dev/null)" = "$device" ]; then
+        removable::dangling_images
+    fi
 }
 
 # Prints the three directories with the most entries on the file system.

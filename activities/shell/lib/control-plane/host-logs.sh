@@ -95,16 +95,27 @@ host::container_errors() {
     { tail -vc 524288 -- "${files[@]}" || : >"$WORK_DIR/unread-logs"; } | awk '
         function flush(i) { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400]; n = 0 }
         /^==> / { flush(); print; next }
-        $4 ~ /^([WEF][0-9]|[{]"level":"[wefp])/ { kept[n++ % 400] = substr($0, 1, 1500) }
+        $4 ~ /^([WEF][0-9]|[{]"level":"[wefp])/ || (more > 0 && /^[^ ]+ [a-z]+ [FP] (\t| >)/) {
+            kept[n++ % 400] = substr($0, 1, 1500)
+            more = /=<$/ ? 20 : more - 1
+            next
+        }
+        { more = 0 }
         END { flush() }'
 }
 
 # Prints the warnings and errors of the kubelet and the runtime in the last two minutes.
+# klog writes a value of several lines between < and >, and the journal has an entry for each line.
 # Arguments: RUNTIME_UNIT
 host::recent_journal() {
     { timeout 3 journalctl -u kubelet -u "$1" --since '2 minutes ago' -o short-unix -q --no-pager 2>/dev/null ||
         : >"$WORK_DIR/unread-logs"; } |
-        awk '$4 ~ /^[WEF][0-9]/ || / level=[wefp]/ { kept[n++ % 400] = substr($0, 1, 1500) }
+        awk '$4 ~ /^[WEF][0-9]/ || / level=[wefp]/ || (more > 0 && /^[^ ]+ [^ ]+ kube[^ ]+: (\t|  | >)/) {
+                kept[n++ % 400] = substr($0, 1, 1500)
+                if ($3 ~ /^kube/) more = /=<$/ ? 20 : more - 1
+                next
+            }
+            $3 ~ /^kube/ { more = 0 }
             END { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400] }'
 }
 

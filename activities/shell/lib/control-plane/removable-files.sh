@@ -1,4 +1,5 @@
 # Recognizes the files that no program needs: rotated logs, archived journals, core dumps and downloaded packages.
+# uses: container
 
 REMOVABLE_DIRECTORIES=(/var/log /var/crash /var/cache /var/lib/systemd/coredump)
 
@@ -11,4 +12,14 @@ removable::find() {
     local others="(crash|lib/systemd/coredump)/$name|cache/${name}[.](deb|rpm)"
     timeout 3 find "$@" -type f -links 1 -size +1023k -mmin +1 -regextype posix-extended -regex "$ROOT/var/($logs|$others)" \
         -printf '%Ts %D %s %p\n' 2>/dev/null || :
+}
+
+# Prints "BYTES sha256:ID" for each of CRI-O's images that has no name and no container, so nothing can refer to it.
+removable::dangling_images() {
+    local storage=$ROOT/var/lib/containers/storage
+    { container::crictl 2 images -o json || :; } 2>/dev/null |
+        jq -r --slurpfile stored "$storage/overlay-images/images.json" \
+            --arg containers "$(cat "$storage"/overlay-containers/*containers.json 2>/dev/null)" \
+            '.images[] | .id as $id | select(.pinned != true and ($containers | contains($id) | not))
+            | select($stored[0] | any(.id == $id and (.names // []) == [])) | "\(.size) sha256:\($id)"' 2>/dev/null || :
 }

@@ -35,10 +35,11 @@ restart::pods() {
     local ids=() listed status=0
     systemctl stop kubelet
     listed=$(container::list 8 containers \
-        '.[] | select(.labels["io.kubernetes.pod.namespace"] == "kube-system"
-            and .labels["io.kubernetes.pod.name"] == "\(.metadata.name)-\($node)")
-        | select(.metadata.name as $name | $names | split(" ") | index($name)) | .id' \
-        --arg node "$ACTUAL_NODE_NAME" --arg names "$*") || status=$?
+        '.[] | .metadata.name as $name | select($names | split(" ") | index($name))
+        | select(.labels["io.kubernetes.pod.namespace"] | test("^(\($namespaces))$"))
+        | select(.labels["io.kubernetes.pod.name"] | ltrimstr("openshift-") == "\($name)-\($node)") | .id' \
+        --arg node "$ACTUAL_NODE_NAME" --arg names "$*" \
+        --arg namespaces "$(platform::component_namespaces 'etcd|kube-.*')") || status=$?
     if [ -n "$listed" ]; then
         mapfile -t ids <<<"$listed"
         container::crictl 30 stop --timeout 2 "${ids[@]}" >/dev/null || status=$?

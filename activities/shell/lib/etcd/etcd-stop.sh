@@ -121,6 +121,18 @@ etcd::remove_pod() {
     echo "$error" >&2
 }
 
+# Stops a pod's containers: etcd gracefully, and then the others at once.
+# CRI-O would otherwise wait for the whole request timeout, because OpenShift's etcdctl container ignores SIGTERM.
+# Arguments: POD_ID
+etcd::stop_containers() {
+    local id seconds
+    while read -r seconds id; do
+        container::crictl $((seconds + 10)) stop --timeout "$seconds" "$id" || :
+    done < <(container::list 8 containers 'map(select(.podSandboxId == $pod and .state == "CONTAINER_RUNNING"))
+        | sort_by(.metadata.name != "etcd")[] | "\(if .metadata.name == "etcd" then 30 else 0 end) \(.id)"' \
+        --arg pod "$1" || :)
+}
+
 # Stops and removes a pod, or exits.
 # Call this once the manifest is gone. A kubelet that started without the API does not stop static pods, so the pod is
 # removed here. It must stay gone for five seconds, because a kubelet that has not noticed yet recreates it.
@@ -138,6 +150,7 @@ etcd::stop_pod() {
         fi
         [ "$quiet" -lt "${2:-10}" ] || return 0
         for pod in $pods; do
+            etcd::stop_containers "$pod"
             if container::crictl 45 stopp "$pod"; then
                 etcd::remove_pod "$pod"
             fi

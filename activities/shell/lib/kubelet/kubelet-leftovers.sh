@@ -196,3 +196,15 @@ leftovers::find_temporary_token() {
         fi
     done <"$WORK_DIR/tokens"
 }
+
+# Prints the holder of the cluster lock if it is a running rescue, whose run no other Temporal server knows.
+# See lock-master.sh for the format.
+leftovers::print_rescue() {
+    local kind renewed holder now
+    [ -s "$STATE_DIR/cluster-lock" ] || return 0
+    read -r kind _ renewed holder <"$STATE_DIR/cluster-lock" || return 0
+    IFS=. read -r now _ </proc/uptime
+    if [[ $kind == rescue && $renewed =~ ^[0-9]+$ ]] && ((now - renewed < 60)); then
+        echo "$holder"
+    fi
+}

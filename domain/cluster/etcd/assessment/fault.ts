@@ -2,7 +2,7 @@ import { platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import { sentenceCase } from '../../../text.ts';
 import { valueOf } from '../../reading.ts';
-import { hostsOf, replacementAddress, specMismatches } from '../addresses.ts';
+import { hostsOf, includesHost, replacementAddress, specMismatches } from '../addresses.ts';
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { MemberState } from './member-state.ts';
@@ -74,6 +74,14 @@ export function faultOf(state: MemberState, clusterView: ClusterView, observatio
 
 export function needsManualRepair(cause: Cause, on: OnPlatform): boolean {
   return platformOf(on).members.manualRepairs.some((fault) => fault === cause);
+}
+
+/**
+ * Whether the Node has a new address although the machine still has the old one. It then chose the wrong interface when
+ * it booted, and moving the member would make that permanent.
+ */
+export function hasMisselectedAddress({ address }: Fault, { host }: MemberState['master']): boolean {
+  return address !== undefined && includesHost(valueOf(host)?.addresses ?? [], address.from);
 }
 
 /** The number of independent sources that show the fault. */

@@ -55,6 +55,7 @@ export interface MachineConfigPool {
   since: string;
   /** Why nodes cannot apply their new configuration, shortened: `failed to drain node …`. Absent if all can. */
   degraded?: string;
+  paused?: true;
 }
 
 export interface CopyDestination {

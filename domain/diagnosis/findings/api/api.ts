@@ -12,7 +12,7 @@ import {
 } from '../../definition.ts';
 import { apiServerFacts, unhealthy } from '../../overview/health.ts';
 import { failedContainerOf, isCrashLooping, mainContainerOf, secondsSince } from '../../programs.ts';
-import { isKubeletCrashLooping } from '../node/host.ts';
+import { isKubeletCrashLooping } from '../node/units.ts';
 
 /** Findings about the API and the API servers. */
 export const apiFindings = {

@@ -52,6 +52,8 @@ export const certificateFindings = {
       const client = waiting.filter(({ kind }) => kind === 'client').map(nodeOf);
       if (waiting.length === 0) return undefined;
       const { cli, credentials } = platformOf(context.observation);
+      if (credentials.keepsBootstrapKubeconfig && !waiting.some((one) => mayBeNode(nodeOf(one), context)))
+        return unknownRequesters(waiting, context);
       // Without a permanent bootstrap credential, cpr approves only what a node has requested itself.
       const isApprovable =
         credentials.keepsBootstrapKubeconfig ||
@@ -67,10 +69,7 @@ export const certificateFindings = {
       return {
         severity: 'warning',
         sentence: `CSRs from ${shortListOf([...new Set([...client, ...serving])])} are waiting for approval: ${effects.join(', and ')}`,
-        evidence: waiting.slice(0, maxCsrsShown).map(({ name, kind, createdAt, ...request }) => ({
-          fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
-          source: context.observation.waitingRequests?.source ?? '',
-        })),
+        evidence: pendingFacts(waiting, context.observation),
         ...(isApprovable
           ? { remedy: { runbook: 'NodeCertificates', target: context.observation.cluster } }
           : {
@@ -105,6 +104,30 @@ export const certificateFindings = {
     }),
   },
 } satisfies Record<string, FindingDefinition>;
+
+function mayBeNode(name: string, { observation: { masters, workers } }: DiagnosisContext): boolean {
+  // A client CSR's subject may not have been read.
+  if (!workers?.known || name.startsWith('system:')) return true;
+  return [...masters, ...workers.value].some((one) => one.name === name);
+}
+
+/** NodeCertificates approves only the CSRs of existing Nodes. */
+function unknownRequesters(waiting: PendingKubeletCsr[], { observation }: DiagnosisContext): Occurrence {
+  return {
+    severity: 'warning',
+    sentence: `CSRs from ${shortListOf([...new Set(waiting.map(nodeOf))])} are waiting for approval, but the cluster has no such Node`,
+    evidence: pendingFacts(waiting, observation),
+    fix: 'Approve them only for a machine that you are adding. If a node has changed its hostname, change that back instead.',
+    commands: [`${platformOf(observation).cli} get csr`],
+  };
+}
+
+function pendingFacts(waiting: PendingKubeletCsr[], { waitingRequests }: Observation): Evidence[] {
+  return waiting.slice(0, maxCsrsShown).map(({ name, kind, createdAt, ...request }) => ({
+    fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
+    source: waitingRequests?.source ?? '',
+  }));
+}
 
 const hourMs = 3_600_000;
 

@@ -31,7 +31,8 @@ export const controlPlaneCertificateFindings = {
       });
       const invalid = all.filter(({ isInvalid }) => isInvalid);
       const found = invalid.length > 0 ? invalid : all;
-      const [first] = found;
+      // OpenShift renews the others by itself.
+      const first = found.find(({ name }) => isSiteCertificate(name)) ?? found[0];
       if (!first) return undefined;
       const { node, name, text, isInvalid } = first;
       const state = isInvalid ? 'cannot be used' : 'will expire soon';
@@ -45,10 +46,25 @@ export const controlPlaneCertificateFindings = {
         ...(node === undefined
           ? { commands: ['oc get csr', 'oc get clusteroperators kube-apiserver'] }
           : { commands: [`sudo openssl x509 -noout -dates -in ${shellWord(name)}`], commandsOn: node }),
+        ...(isSiteCertificate(name) && siteCertificateAdvice),
       };
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+/** The API server's operator copies a site's named certificates to Secrets of these names. */
+function isSiteCertificate(name: string): boolean {
+  return /\buser-serving-cert(-\d+)?\b/.test(name);
+}
+
+const siteCertificateAdvice = {
+  fix: 'Your site supplied this certificate, so OpenShift does not renew it. The first command shows its Secret. Replace that with the new certificate and key. If oc rejects the old certificate, use localhost-recovery.kubeconfig on a master.',
+  commands: [
+    "oc get apiserver cluster -o jsonpath='{.spec.servingCerts.namedCertificates}'",
+    'oc -n openshift-config create secret tls SECRET --cert=tls.crt --key=tls.key \\',
+    '--dry-run=client -o yaml | oc replace -f -',
+  ],
+};
 
 interface FoundCertificate {
   certificate: ControlPlaneCertificate;

@@ -1,26 +1,12 @@
-import { errorClassOf } from '../../../cluster/host/error-classes.ts';
-import type { FileSystem, HostState, HostUnit } from '../../../cluster/host/host.ts';
+import type { FileSystem, HostState } from '../../../cluster/host/host.ts';
 import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../../cluster/reading.ts';
 import { shellWord } from '../../../shell.ts';
 import { formatDuration, listOf, sizeOf } from '../../../text.ts';
-import { eventsIn, loggedBy, loggedFact, loggedRecently, ownErrorsOf } from '../../causes/own-errors.ts';
-import { explainRuntimeState } from '../../configuration/runtime-state.ts';
-import {
-  explainConfigError,
-  explainEarlyStart,
-  explainKubeletExit,
-  explainRunningRuntime,
-} from '../../configuration/units.ts';
-import {
-  type FindingDefinition,
-  type ObservedMaster,
-  type Occurrence,
-  onEachMaster,
-} from '../../definition.ts';
+import { eventsIn, loggedFact, loggedRecently } from '../../causes/own-errors.ts';
+import { type FindingDefinition, type Occurrence, onEachMaster } from '../../definition.ts';
 import { filesToDelete, MIB, shortageOf } from '../../disks.ts';
-import { impactSummary } from '../../overview/impact.ts';
-import { isUnitCrashLooping, isUnitStopped, persistentErrorsOf } from '../../programs.ts';
+import { persistentErrorsOf } from '../../programs.ts';
 import { alertFacts, clockAlerts } from '../archive.ts';
 
 /** Findings about a master's disks and memory. */
@@ -103,84 +89,6 @@ export const clockFindings = {
 const TOLERANCE_MS = 2000;
 /** Certificates are backdated by this much, so a larger skew makes new ones invalid. */
 const CRITICAL_MS = 5 * 60_000;
-
-/** A container runtime or kubelet that fails by itself. These have no runbook, because a restart does not help. */
-export const unitFindings = {
-  ContainerRuntimeFailing: {
-    headline: 'the container runtime on NODE is failing',
-    breaks: 'runtime',
-    symptomOf: 'runtime',
-    program: 'runtime',
-    find: onEachMaster((observed, { observation }) => {
-      const { master } = observed;
-      const unit = valueOf(master.host)?.units.runtime;
-      const hasFailed = unit?.activeState === 'failed' && unit.lastExit?.endsWith('FAILURE') === true;
-      if (unit && (hasFailed || isUnitCrashLooping(unit, master)))
-        return {
-          ...crashLoop(`the container runtime on ${master.name}`, unit, observed),
-          ...explainRuntimeExit(master, unit),
-        };
-      return cannotRunPods(master, observation);
-    }),
-  },
-
-  KubeletCrashLooping: {
-    headline: "NODE's kubelet is crash-looping",
-    breaks: 'kubelet',
-    symptomOf: 'kubelet',
-    program: 'kubelet',
-    find: onEachMaster((observed, { observation }) => {
-      const { master } = observed;
-      const unit = valueOf(master.host)?.units.kubelet;
-      if (!unit || !isKubeletCrashLooping(observed)) return undefined;
-      return {
-        ...crashLoop(`the kubelet on ${master.name}`, unit, observed),
-        ...explainEarlyStart(master, unit),
-        ...explainKubeletExit(master, unit.error ?? ''),
-        ...impactSummary(master, observation),
-      };
-    }),
-  },
-} satisfies Record<string, FindingDefinition>;
-
-function explainRuntimeExit(master: MasterObservation, { name, error = '' }: HostUnit) {
-  return (
-    explainConfigError(master, 'runtime', error) ??
-    (name === 'containerd' ? explainRuntimeState(master.name, error) : undefined)
-  );
-}
-
-function cannotRunPods(master: MasterObservation, observation: Observation): Occurrence | undefined {
-  // The kubelet also logs these errors while the runtime is stopped, which is a finding of its own.
-  if (isUnitStopped(master, 'runtime')) return undefined;
-  const sandboxErrors = loggedBy(
-    master,
-    'kubelet',
-    // A sandbox that exceeds its pod's memory limit is no fault of the runtime.
-    (error) => errorClassOf(error) === 'sandbox' && error.count >= 3 && !error.message.includes('OOM-killed'),
-  );
-  const lacksCri = isUnitCrashLooping(valueOf(master.host)?.units.kubelet, master)
-    ? ownErrorsOf(master, 'kubelet', observation).filter(({ fact }) =>
-        fact.includes('unknown service runtime.'),
-      )
-    : [];
-  // containerd keeps running if its CRI plugin fails to load.
-  const errors =
-    lacksCri.length > 0
-      ? [...loggedRecently(master, /failed to load plugin.*\bcri\b/), ...lacksCri]
-      : sandboxErrors;
-  const explanation = explainRunningRuntime(master);
-  if (errors.length === 0 && !explanation) return undefined;
-  const sentence = `the container runtime on ${master.name} cannot create the control plane pods`;
-  const evidence = evidenceFrom(master.host?.source ?? '', explanation ? [explanation.sentence] : []);
-  return {
-    severity: 'critical',
-    sentence,
-    evidence,
-    errors,
-    ...(explanation ?? explainRuntimeState(master.name, errors.map(({ fact }) => fact).join())),
-  };
-}
 
 function shortageOn(fileSystem: FileSystem, master: MasterObservation): Occurrence | undefined {
   const shortage = shortageOf(fileSystem);
@@ -272,21 +180,4 @@ function reportedSkew(observation: Observation): Occurrence | undefined {
       ? { node: only.name, sentence: `the clock on ${only.name} ${amount}` }
       : { headline: 'a clock is off', sentence: `the clock on at least one node ${amount}` };
   return { severity: 'warning', ...where, evidence: [], errors };
-}
-
-/** A kubelet without a usable credential also exits, but that fault has a runbook. */
-export function isKubeletCrashLooping({ master, kubelet }: ObservedMaster): boolean {
-  const hasCredentialFault = kubelet.standing === 'lost' || kubelet.standing === 'latent';
-  return !hasCredentialFault && isUnitCrashLooping(valueOf(master.host)?.units.kubelet, master);
-}
-
-function crashLoop(what: string, unit: HostUnit, { master }: ObservedMaster): Occurrence {
-  const { name, activeState, subState, recentFailures } = unit;
-  return {
-    severity: 'critical',
-    sentence: `${what} exits with an error each time it starts`,
-    evidence: evidenceFrom(master.host?.source ?? '', [
-      `${name}.service: ${activeState} (${subState}), failed exits in the last five minutes: ${recentFailures}`,
-    ]),
-  };
 }

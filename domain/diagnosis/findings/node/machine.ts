@@ -73,7 +73,7 @@ export const machineFindings = {
   NodeNameChanged: {
     headline: 'the machine of NODE has another hostname',
     explainsAll: true,
-    find: onEachMaster(({ master }) => {
+    find: onEachMaster(({ master }, { observation }) => {
       const { name, address, kubelet } = master;
       if (kubelet.known) return renamed(master);
       const { reason, found: actual } = classificationOf(kubelet);
@@ -82,7 +82,7 @@ export const machineFindings = {
         severity: severityOf(master),
         sentence: `the machine at ${address} is named ${actual}, not ${name}. A kubelet that starts under another name cannot use the certificate or the Node of ${name}`,
         evidence: evidenceFrom(kubelet.source, [kubelet.why]),
-        fix: 'If this is another machine, correct the inventory. If its hostname or --hostname-override has changed, change it back.',
+        fix: `If this is another machine, correct the inventory. ${platformOf(observation).advice.onChangedHostname}`,
         commands: restoreHostname(name),
       };
     }),

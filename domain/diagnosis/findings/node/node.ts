@@ -17,8 +17,8 @@ import {
   startupSeverity,
 } from '../../definition.ts';
 import { healthyComponents } from '../../overview/impact.ts';
-import { isKubeletCrashLooping } from './host.ts';
 import { kubeletOutage } from './stalled.ts';
+import { isKubeletCrashLooping } from './units.ts';
 
 /** Findings about each master's kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {

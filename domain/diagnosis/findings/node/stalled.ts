@@ -18,7 +18,7 @@ import {
 import { impactSummary } from '../../overview/impact.ts';
 import { isUnitStopped } from '../../programs.ts';
 import { dataFaultOf } from '../etcd/members.ts';
-import { isKubeletCrashLooping } from './host.ts';
+import { isKubeletCrashLooping } from './units.ts';
 
 /** A stopped or hung kubelet or container runtime. */
 export const stalledFindings = {
@@ -30,7 +30,9 @@ export const stalledFindings = {
       const isStopped = master.kubelet.known
         ? kubelet.standing === 'stopped'
         : isUnitStopped(master, 'kubelet');
-      return isStopped ? needsRestart(observed, context, explainStoppedUnit(master, 'kubelet')) : undefined;
+      return isStopped
+        ? needsRestart(observed, context, explainStoppedUnit(master, 'kubelet', context.observation))
+        : undefined;
     }),
   },
 
@@ -46,7 +48,7 @@ export const stalledFindings = {
     find: onEachMaster((observed, context) => {
       const { master } = observed;
       if (isUnitStopped(master, 'runtime') && !valueOf(master.programs)?.containers)
-        return needsRestart(observed, context, explainStoppedUnit(master, 'runtime'));
+        return needsRestart(observed, context, explainStoppedUnit(master, 'runtime', context.observation));
       const found = hung(observed, context, 'runtime');
       if (!found || configurationOf(master)?.runtime.unitFile !== 'not-found') return found;
       return { ...kubeletOutage(observed, context.observation), ...explainMissingRuntimeUnit(master) };

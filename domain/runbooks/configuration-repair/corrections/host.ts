@@ -1,7 +1,6 @@
 import { valueOf } from '../../../cluster/reading.ts';
-import { configurationOf } from '../../../diagnosis/configuration/units.ts';
+import { configurationOf, isWronglyDisabled } from '../../../diagnosis/configuration/units.ts';
 import { isStoppedUnit } from '../../../diagnosis/repairs/corrections.ts';
-import { hasOwnFiles } from '../../../diagnosis/repairs/propose.ts';
 import { listOf } from '../../../text.ts';
 import { type Correction, edit, faultsOn, ofKind, startsPods, withHash } from './correction.ts';
 
@@ -100,10 +99,7 @@ export const startUnits: Correction = {
     // Another correction may start a disabled unit, which would then be stopped again after a reboot.
     const units = (['runtime', 'kubelet'] as const).flatMap((program) => {
       const unit = valueOf(master.host)!.units[program].name;
-      // On OpenShift, the kubelet's unit pulls in a runtime that is not enabled.
-      const enable =
-        configurationOf(master)![program].unitFile === 'disabled' &&
-        (program === 'kubelet' || hasOwnFiles(observation));
+      const enable = isWronglyDisabled(master, program, observation);
       return enable || stopped.includes(program) ? { unit, enable } : [];
     });
     if (units.length === 0) return undefined;

@@ -3,6 +3,7 @@ import {
   type Cause,
   countOrigins,
   type Fault,
+  hasMisselectedAddress,
   needsManualRepair,
 } from '../../../cluster/etcd/assessment/fault.ts';
 import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
@@ -10,7 +11,7 @@ import { unreadFacts } from '../../../cluster/etcd/facts.ts';
 import { operatorUsesMachines } from '../../../cluster/etcd/operator/machines.ts';
 import { layoutProblem, snapshotToolProblem, spaceForMember } from '../../../cluster/etcd/support.ts';
 import { factOf, valueOf } from '../../../cluster/reading.ts';
-import { platformOf } from '../../../platform/index.ts';
+import { hasOwnFiles, platformOf } from '../../../platform/index.ts';
 import type { OnPlatform } from '../../../platform/platform.ts';
 import type { Strategy } from '../../../run/etcd/parameters.ts';
 import type { EtcdPreflightFailure, EtcdRefusal } from '../../../run/etcd/refusals.ts';
@@ -66,6 +67,10 @@ export function checkRepairable(
 ): EtcdPreflightFailure | undefined {
   const host = valueOf(master.host);
   if (!host) return undefined;
+  if (!hasOwnFiles(on) && hasMisselectedAddress(fault, master)) {
+    const because = `${master.name} still has ${fault.address?.from}, but chose ${fault.address?.to} as its address`;
+    return preflightFailure('NodeAddressMisselected', because, fault.signals);
+  }
   const why = needsManualRepair(fault.cause, on)
     ? 'a new member would fail in the same way'
     : recoveryOn(on).joinObstacle(host);

@@ -57,7 +57,6 @@ function residualRiskOf(input: KubeletPlanInput): string[] {
     `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
     'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
-    ...platformOf(pins).advice.sshRisks(node),
   ];
 }
 

@@ -6,6 +6,7 @@ import { approvePending } from '../../../../lab/cluster/api/signing-requests.ts'
 import { filesOf, hosts } from '../../../../lab/cluster/node-files/node-files.ts';
 import { ETCD_BOOTSTRAP_MARK } from '../../../../lab/cluster/node-files/paths.ts';
 import { apiServerPod } from '../../../../lab/cluster/static-pods/kube-apiserver.ts';
+import { manifestOf } from '../../../../lab/cluster/static-pods/manifests.ts';
 import { configureEndpoint } from '../../../../lab/faults/shared/power.ts';
 import { readState } from '../../../../lab/handle.ts';
 import { waitUntil } from '../../../../lab/host/wait.ts';
@@ -18,7 +19,6 @@ import { annotateNode } from '../../../../lab/platform/install.ts';
 import { MACHINES } from '../../../../lab/platform/machines.ts';
 import { machineName } from '../../../../lab/platform/objects/machines.ts';
 import { withAddresses } from '../etcd/servers.ts';
-import { manifestOf } from '../../../../lab/cluster/static-pods/manifests.ts';
 
 /** The lab has no provider, so these functions also do what the Machine controller would. */
 
@@ -66,10 +66,10 @@ async function boot(lab: Lab, slot: string, name: string, address: string): Prom
   recordAddress(settings, slot, address);
   await makeSshFiles(settings);
   const input = { settings, platform, images: readState(settings)!.foundations };
-  const apiServer = withAddresses(
-    manifestOf(input, apiServerPod(input, slot)),
-    { own: address, etcd: lab.masters.map((node) => lab.address(node)) },
-  );
+  const apiServer = withAddresses(manifestOf(input, apiServerPod(input, slot)), {
+    own: address,
+    etcd: lab.masters.map((node) => lab.address(node)),
+  });
   // Swaps the names: the file also lists the masters of larger labs, and a kubelet needs exactly one address.
   const renamedHosts = hosts(settings).replaceAll(
     /\S+/g,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { drawMistake } from '../../../../../lab/faults/kubeadm/mistakes.ts';
+import { drawMistake } from '../../../../../lab/faults/random/mistakes.ts';
 import { compareWith, healthyFiles } from './recorded-master.ts';
 
 const manifest = (name: string) => `/etc/kubernetes/manifests/${name}.yaml`;

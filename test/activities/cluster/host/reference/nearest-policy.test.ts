@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { parse } from 'yaml';
 import { nearestValidPolicy } from '../../../../../activities/cluster/host/reference/nearest-policy.ts';
-import { drawMistake } from '../../../../../lab/faults/kubeadm/mistakes.ts';
+import { drawMistake } from '../../../../../lab/faults/random/mistakes.ts';
 import { compareWith, healthyFiles } from './recorded-master.ts';
 
 const path = '/etc/kubernetes/audit-policy.yaml';

@@ -1,11 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { stringify } from 'yaml';
+import { MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
-import { waitUntil } from '../../host/wait.ts';
 import { layoutOf } from '../../kubeadm/paths.ts';
+import { CURRENT_CONFIG } from '../../rhcos/machine-config.ts';
 import type { Fault } from '../fault.ts';
+import { restartEverything } from '../shared/kubelet-unit.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
-import { powerOff, switchOn } from '../shared/power.ts';
+import { reboot } from '../shared/power.ts';
 import { deleteSavedFiles, isSaved, restoreFiles, savedDir, saveFiles } from '../shared/saved-files.ts';
 import { drawMistake, type MasterFile, type Mistake } from './mistakes.ts';
 
@@ -35,18 +38,45 @@ export const randomEdit: Fault = {
 };
 
 /** The programs, the files that their units name, and everything in their directories. */
-export async function filesOf(lab: Lab, node: string): Promise<MasterFile[]> {
-  const script = `{
-      find /etc/kubernetes ${layoutOf(lab).pki} /etc/containerd /etc/cni/net.d -type f -not -path '*/tmp/*'
+function kubeadmListing(lab: Lab): { files: string; programs: string } {
+  return {
+    files: `find /etc/kubernetes ${layoutOf(lab).pki} /etc/containerd /etc/cni/net.d -type f -not -path '*/tmp/*'
       ls /var/lib/kubelet/*.yaml
-      systemctl show kubelet containerd -p FragmentPath,DropInPaths,EnvironmentFiles --value | grep -oE '/[^ ]+'
+      systemctl show kubelet containerd -p FragmentPath,DropInPaths,EnvironmentFiles --value | grep -oE '/[^ ]+'`,
+    programs: 'which /usr/bin/kubelet containerd containerd-shim-runc-v2 runc || :',
+  };
+}
+
+/** The manifests, and everything that the MachineConfig writes. The programs are read-only. */
+const RHCOS_LISTING = {
+  files: `ls ${MANIFESTS}/*
+    jq -r '.spec.config | .storage.files[].path, (.systemd.units[] | .name as $unit
+      | "/etc/systemd/system/" + ($unit, $unit + ".d/" + .dropins[]?.name))' ${CURRENT_CONFIG}`,
+  programs: ':',
+};
+
+export async function filesOf(lab: Lab, node: string): Promise<MasterFile[]> {
+  const { files, programs } = lab.runtime === 'cri-o' ? RHCOS_LISTING : kubeadmListing(lab);
+  const script = `{ ${files}
     } | sort -u | while read -r path; do [ ! -f "$path" ] || echo "$path $(base64 -w0 "$path")"; done
-    which /usr/bin/kubelet containerd containerd-shim-runc-v2 runc || :`;
+    ${programs}`;
   const lines = (await on(lab, node, 'bash', '-c', script)).trim().split('\n');
   return lines.map((line) => {
     const [path = '', content] = line.split(' ');
-    return content === undefined ? { path } : { path, text: Buffer.from(content, 'base64').toString() };
+    return content === undefined
+      ? { path }
+      : { path, text: editable(Buffer.from(content, 'base64').toString()) };
   });
+}
+
+/** A person would format a manifest that is one line of JSON before editing it. */
+function editable(text: string): string {
+  if (!/^\{"apiVersion":.*\}\n?$/.test(text)) return text;
+  try {
+    return stringify(JSON.parse(text), { lineWidth: 0, indentSeq: false });
+  } catch {
+    return text;
+  }
 }
 
 /** Saves every file that a repair may change, so that healing also undoes the repair. */
@@ -70,20 +100,4 @@ export async function undoMistake(lab: Lab, node: string): Promise<void> {
   await lab.sh(node, ['systemctl', 'stop', 'kubelet']);
   await on(lab, node, 'rm', '-f', path, `${path}.bak`, `/root/${basename(path)}`);
   await restoreFiles(lab, NAME, node);
-}
-
-/** Most programs read their files only when they start. */
-async function restartEverything(lab: Lab, node: string): Promise<void> {
-  const script = `systemctl stop kubelet; crictl ps -q | xargs -r crictl stop -t 0
-    systemctl daemon-reload; systemctl reset-failed; timeout 20 systemctl restart containerd; systemctl start kubelet`;
-  await lab.sh(node, ['bash', '-c', script]);
-}
-
-async function reboot(lab: Lab, node: string): Promise<void> {
-  await on(lab, node, 'sync', '-f', '/etc', '/var/lib');
-  await powerOff(lab, [node]);
-  await switchOn(lab, node);
-  await waitUntil(`${node} has booted`, async () => (await lab.ssh(node, ['true'])).code === 0 || 'not yet', {
-    withinMs: 120_000,
-  });
 }
