@@ -5,11 +5,12 @@ import { memberStateFacts } from '../../../cluster/etcd/facts.ts';
 import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
 import { isBlockedBy } from '../../../cluster/etcd/operator/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
-import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
+import { type Evidence, factOf } from '../../../cluster/reading.ts';
 import type { Strategy } from '../../../run/etcd/parameters.ts';
 import { checkRemediation } from '../../../run/etcd/preflight.ts';
 import { refuse } from '../../../run/etcd/refusals.ts';
 import type { EtcdPolicy } from '../../../run/policy/policy.ts';
+import { checkUpdates } from '../../../run/preflight/updates.ts';
 import { type Refuse, type Wait, wait } from '../../../run/verdict.ts';
 import { recoveryOn } from '../platforms.ts';
 
@@ -23,32 +24,12 @@ function seenUntilMs(assessment: Assessment, durationMs: number): number {
   return Date.parse(assessment.observation.at) - seenMs(assessment) + durationMs;
 }
 
-/** The pools of masters and arbiters. All other pools contain only worker nodes. */
-const poolsOfMasters = ['master', 'arbiter'];
-
 /** Upgrades, machine config rollouts and remediations restart masters, so they must finish first. */
 export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
   const { observation } = assessment;
-  const { version, pools } = observation;
-  const release = valueOf(version);
   const verdict = seenMs(assessment) < policy.patienceMs ? wait : refuse;
-  const remediation = checkRemediation(observation);
-  if (remediation) return verdict(remediation.reason, remediation.because, remediation.evidence);
-  if (release && (release.state !== 'Completed' || release.progressing)) {
-    const fact = `ClusterVersion: ${release.version} ${release.state} since ${release.since}`;
-    const because = 'an upgrade is in progress, which restarts masters';
-    return verdict('UpgradeInProgress', because, [{ fact, source: version.source }]);
-  }
-  const updating = (valueOf(pools) ?? []).filter(
-    (pool) => pool.updating && poolsOfMasters.includes(pool.name),
-  );
-  if (updating.length === 0) return undefined;
-  const evidence = updating.map(({ name, since }) => ({
-    fact: `MachineConfigPool ${name} updating since ${since}`,
-    source: pools.source,
-  }));
-  const because = 'a new machine configuration is being rolled out, which reboots nodes';
-  return verdict('MachineConfigRollOut', because, evidence);
+  const found = checkRemediation(observation) ?? checkUpdates(observation);
+  return found && verdict(found.reason, found.because, found.evidence);
 }
 
 /** Waits for a rollout, which restarts members, unless only the broken member blocks it: then it would never finish. */
