@@ -10,6 +10,7 @@ import { CLUSTER_OPERATORS } from '../../platform/objects/cluster.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 import { startRollout } from '../shared/rollout.ts';
+import { installerStuck } from './installer.ts';
 
 const AUTHENTICATION = `${CLUSTER_OPERATORS}/authentication`;
 const SLOW = 'disk metrics exceeded';
@@ -65,6 +66,7 @@ export const operatorReports: readonly Fault[] = [
       during(progress, 'rollout in progress', () => startRollout(lab, 'lab', signal), { usually: '10 s' }),
     back: (lab, _node, { progress, signal }) => untilOperatorSettled(lab, progress, signal),
   }),
+  installerStuck,
 ];
 
 /** Backdates the condition by an hour. */
