@@ -20,6 +20,7 @@ import { createReplacementActivities } from './master-replacement/activities.ts'
 import type { SaveMaster } from './master-replacement/record-master.ts';
 import { createNodeCertificateActivities } from './node-certificates/activities.ts';
 import { createRepairActivities } from './scripted/repair-activities.ts';
+import { createRevisionActivities } from './static-pod-revision/activities.ts';
 
 /** Uses SSH unless the inventory sets `nodeAccess: pod`. */
 export function transportTo(cluster: ClusterConnection): NodeTransport {
@@ -49,6 +50,7 @@ export function createClusterActivities(
     ...createEtcdSpaceActivities(registry),
     ...createQuorumActivities(registry),
     ...createRenewalActivities(registry),
+    ...createRevisionActivities(registry),
     ...createRepairActivities(registry),
     ...createNewMachineActivities(registry),
     ...createReplacementActivities(registry, saveMaster),

@@ -9,6 +9,7 @@ export { KubeletAuthRecovery } from './kubelet-auth-recovery/workflow.ts';
 export { KubeletRestart } from './kubelet-restart/workflow.ts';
 export { MasterReplacement } from './master-replacement/workflow.ts';
 export { NodeCertificates } from './node-certificates/workflow.ts';
+export { StaticPodRevision } from './static-pod-revision/workflow.ts';
 export { AddressChange, ConfigurationRepair, ConfigurationRollback } from './scripted/workflow.ts';
 // oxlint-disable-next-line import/no-default-export -- Temporal runs it for every other type: the custom runbooks.
 export { ListRunbooks, CustomRunbook as default } from './scripted/workflow.ts';

@@ -11,6 +11,7 @@ import { restartKubelet } from './kubelet-restart/workflow.ts';
 import { replaceMaster } from './master-replacement/workflow.ts';
 import { approveCsrs } from './node-certificates/workflow.ts';
 import { runActions } from './scripted/workflow.ts';
+import { replaceRevision } from './static-pod-revision/workflow.ts';
 
 type ScriptedName = 'ConfigurationRepair' | 'ConfigurationRollback' | 'AddressChange';
 
@@ -25,6 +26,7 @@ const procedures: Record<Exclude<RunbookName, ScriptedName>, (plan: never) => Pr
   KubeletRestart: (plan) => restartKubelet(plan, () => undefined),
   MasterReplacement: replaceMaster,
   NodeCertificates: approveCsrs,
+  StaticPodRevision: replaceRevision,
 };
 
 /** The procedure that executes a plan, for code outside workflows. Any runbook that is not listed above is scripted. */

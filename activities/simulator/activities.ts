@@ -21,6 +21,7 @@ import { simulatedKubeletRestart } from '../kubelet-restart/simulated.ts';
 import { simulatedReplacement } from '../master-replacement/simulated.ts';
 import { simulatedNodeCertificate } from '../node-certificates/simulated.ts';
 import { simulatedRepairs } from '../scripted/simulated.ts';
+import { simulatedRevision } from '../static-pod-revision/simulated.ts';
 import { describeBlankMasters } from './blank-master.ts';
 import { requireEtcd } from './etcd/state.ts';
 import { simulatedKubeletActions } from './kubelet/actions.ts';
@@ -69,6 +70,7 @@ export function activitiesOn(
     ...simulatedEtcdSpace(cluster),
     ...simulatedRebuild(etcd, clock),
     ...simulatedRenewal(cluster, clock),
+    ...simulatedRevision(cluster, clock),
     ...simulatedRepairs(cluster, observeWithHosts),
     ...simulatedQuorumActions(etcd, clock),
     ...simulatedReplacement(etcd, clock),

@@ -7,6 +7,7 @@ import { reinstallMaster } from './blank-master.ts';
 import { fillDatabase, mebibyte } from './etcd/database.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './etcd/state.ts';
 import { newCsr } from './kubelet/actions.ts';
+import { installedRevision } from './observations/rollout.ts';
 import { breakKubelet, healthyNode, nodeIn, type SimulatedCluster } from './state.ts';
 
 /** A fault of a practice cluster. Where the lab has the same fault, it has the same name. */
@@ -86,6 +87,11 @@ export const practiceFaults = {
         if (name !== survivor) master.data = 'lost';
       Object.assign(cluster, { apiReachable: false, signerAlive: false });
     },
+  },
+  'installer-stuck': {
+    sentence: 'The installer of a new API server revision keeps failing on the master.',
+    runbook: 'StaticPodRevision',
+    inject: (cluster, node) => (cluster.rollout = { revision: installedRevision + 1, stuckOn: node }),
   },
   'certificates-expiring': {
     sentence: "The cluster was installed with kubeadm, and kubeadm's certificates expire in 20 days.",

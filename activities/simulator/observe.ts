@@ -26,6 +26,7 @@ import {
   unreachableBySsh,
 } from './observations/control-plane.ts';
 import { knownValue, yearsAfter } from './observations/etcd.ts';
+import { describeRollout } from './observations/rollout.ts';
 import { simulationOf } from './platforms.ts';
 import type { SimulatedCluster, SimulatedNode } from './state.ts';
 
@@ -53,6 +54,7 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
   Object.assign(permissions, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
   describeWorkers(observation, cluster);
   if (hasEtcd(cluster)) describeEtcd(observation, cluster);
+  if (cluster.rollout) describeRollout(observation, cluster.rollout);
   const target = 'etcd-unsafe-override';
   observation.lentSettings = [
     { target, lease: known(readOverrideIn(cluster.etcdObject, target), 'GET etcds/cluster') },

@@ -3,6 +3,7 @@ import type { OnPlatform } from '../../domain/platform/platform.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { RepairScriptInput } from '../../domain/run/scripted/outage.ts';
 import { masters } from './observations/control-plane.ts';
+import type { SimulatedRollout } from './observations/rollout.ts';
 
 /**
  * One control plane as plain data: the state of its nodes and API, and the effect of every action. Tests can modify it
@@ -26,6 +27,8 @@ export interface SimulatedCluster extends OnPlatform {
   workers?: Record<string, SimulatedNode>;
   /** The `etcds/cluster` object, which a temporary override may change. */
   etcdObject: unknown;
+  /** Absent unless a revision of the API server has been stuck. */
+  rollout?: SimulatedRollout;
   /** Every change that an action made, in order, such as `restart master-1`. */
   effects: string[];
   /** Connections are not refused, but time out. */

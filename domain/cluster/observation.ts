@@ -185,6 +185,8 @@ export interface MirrorPod {
   uid: string;
   /** Annotation `kubernetes.io/config.mirror`: the hash of the manifest that the kubelet runs. */
   configHash: string;
+  /** The label `revision`, which only OpenShift's operators set. */
+  revision?: number;
   phase: string;
   ready: boolean;
   /** The latest time in the status, ISO 8601. If the kubelet is dead, the pod shows Running and Ready indefinitely. */

@@ -45,10 +45,24 @@ export interface UnreachableAddress {
 /** One of the four operators whose `cluster` object in `operator.openshift.io/v1` lists each node's revision. */
 export interface StaticPodOperator {
   kind: 'etcd' | 'kubeapiserver' | 'kubecontrollermanager' | 'kubescheduler';
+  /** Each is absent if it is not set, or was observed by an older worker. */
+  managementState?: string;
+  forceRedeploymentReason?: string;
   latestAvailableRevision: number;
-  nodeStatuses: OperatorNode[];
+  nodeStatuses: NodeRevisions[];
   /** Only the `*Degraded` conditions for guards, nodes, installers and static pods. See `operatorConditions`. */
   conditions: OperatorCondition[];
+}
+
+/** The details of a failure are absent once the node has installed that revision or a later one. */
+export interface NodeRevisions extends OperatorNode {
+  /** `InstallerFailed`, `OperandFailed`, or on a single node `OperandFailedFallback`. */
+  lastFailedReason?: string;
+  lastFailedCount?: number;
+  /** ISO 8601. */
+  lastFailedTime?: string;
+  /** The line of each message that names the error. */
+  lastFailedRevisionErrors?: string[];
 }
 
 export interface ClusterOperator {

@@ -27,6 +27,7 @@ import { stalledFindings } from './findings/node/stalled.ts';
 import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
 import { operatorFindings } from './findings/operators.ts';
 import { platformFindings } from './findings/platform.ts';
+import { revisionFindings } from './findings/revisions.ts';
 
 /** In dependency order, deepest first. Findings of equal severity are listed in this order. */
 const entries = {
@@ -55,6 +56,7 @@ const entries = {
   ...admissionFindings,
   ...controllerFindings,
   ...staticPodFindings,
+  ...revisionFindings,
   ...platformFindings,
   ...backupFindings,
   ...operatorFindings,

@@ -45,6 +45,8 @@ export const activityErrorTypes = {
   SnapshotNotVerified: { retryable: false },
   /** etcd is still nearly full after compaction, so objects must be deleted manually. */
   LiveObjectsFill: { retryable: false },
+  /** The revision that the run forced is stuck too, so the installer's error must be corrected. */
+  ForcedRevisionStuck: { retryable: false },
   /** A notification was not delivered, but may be on a retry. */
   NotifierUnreachable: { retryable: true },
   /** The recipient permanently rejected the notification. */

@@ -88,6 +88,7 @@ export type RunbookName =
   | 'EtcdRecovery'
   | 'EtcdQuorumRestore'
   | 'MasterReplacement'
+  | 'StaticPodRevision'
   | 'ControlPlaneCertificates'
   | 'ControlPlaneRebuild'
   | 'Cleanup';

@@ -14,6 +14,7 @@ import { kubeletAuthRecovery } from './kubelet-auth-recovery/runbook.ts';
 import { kubeletRestart } from './kubelet-restart/runbook.ts';
 import { masterReplacement } from './master-replacement/runbook.ts';
 import { nodeCertificates } from './node-certificates/runbook.ts';
+import { staticPodRevision } from './static-pod-revision/runbook.ts';
 
 /**
  * The built-in runbooks, in the order they are proposed. The first three need neither the API nor the other masters.
@@ -32,6 +33,7 @@ export const runbooks: readonly Runbook[] = [
   etcdRecovery,
   etcdQuorumRestore,
   masterReplacement,
+  staticPodRevision,
   controlPlaneCertificates,
   controlPlaneRebuild,
   cleanup,

@@ -2,6 +2,7 @@ import type {
   BareMetalHost,
   ClusterOperator,
   Metal3,
+  NodeRevisions,
   StaticPodOperator,
 } from '../../../domain/cluster/platform-view.ts';
 import { redact, verbatim } from '../../common/redact.ts';
@@ -24,14 +25,39 @@ const nodeConditionPattern =
 
 export function parseStaticPodOperator(
   kind: StaticPodOperator['kind'],
-  { status = {} }: StaticPodOperatorObject,
+  { spec, status = {} }: StaticPodOperatorObject,
 ): StaticPodOperator {
+  const { managementState, forceRedeploymentReason } = spec ?? {};
   return {
     kind,
+    ...(managementState ? { managementState: redact(managementState, 40) } : {}),
+    ...(forceRedeploymentReason ? { forceRedeploymentReason: redact(forceRedeploymentReason, 200) } : {}),
     latestAvailableRevision: status.latestAvailableRevision ?? 0,
-    nodeStatuses: parseNodeStatuses(status.nodeStatuses),
+    nodeStatuses: parseNodeStatuses(status.nodeStatuses).map((node, index) =>
+      withFailure(node, status.nodeStatuses?.[index]),
+    ),
     conditions: parseConditions(status.conditions).filter(({ type }) => nodeConditionPattern.test(type)),
   };
+}
+
+/** The operator keeps the last failure indefinitely, also after the node has installed a later revision. */
+function withFailure(node: NodeRevisions, written: Partial<NodeRevisions> = {}): NodeRevisions {
+  if (node.lastFailedRevision <= node.currentRevision) return node;
+  const { lastFailedReason, lastFailedCount, lastFailedRevisionErrors: errors } = written;
+  const lastFailedTime = timeOf(written.lastFailedTime);
+  return {
+    ...node,
+    ...(lastFailedReason ? { lastFailedReason: redact(lastFailedReason, 60) } : {}),
+    ...(typeof lastFailedCount === 'number' && { lastFailedCount }),
+    ...(lastFailedTime !== '' && { lastFailedTime }),
+    ...(errors && { lastFailedRevisionErrors: errors.slice(0, 3).map(errorLineOf) }),
+  };
+}
+
+/** An installer's message is the end of its log. The error is klog's fatal line, which a stack trace may follow. */
+function errorLineOf(message: string): string {
+  const [, fatal] = /(?:^|\s)F\d{4} [\d:.]+ +\d+ \S+\] (.+)/.exec(message) ?? [];
+  return redact(fatal === undefined ? message : `installer: ${fatal}`, 600);
 }
 
 /** An operator joins the messages of all its controllers. */

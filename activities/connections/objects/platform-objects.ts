@@ -32,6 +32,10 @@ export interface StaticPodOperatorObject {
       currentRevision?: number;
       targetRevision?: number;
       lastFailedRevision?: number;
+      lastFailedReason?: string;
+      lastFailedCount?: number;
+      lastFailedTime?: string;
+      lastFailedRevisionErrors?: string[];
     }[];
     conditions?: Condition[];
   };

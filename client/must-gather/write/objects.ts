@@ -116,7 +116,11 @@ function operatorFile(
 ): ObjectFile {
   return objectFile('operator.openshift.io/v1', kind, {
     metadata: { name: 'cluster' },
-    spec: { managementState: more.managementState, unsupportedConfigOverrides: more.overrides },
+    spec: {
+      managementState: more.managementState,
+      forceRedeploymentReason: more.forceRedeploymentReason,
+      unsupportedConfigOverrides: more.overrides,
+    },
     status: {
       conditions: conditions.map(({ since, ...details }) => ({ ...details, lastTransitionTime: since })),
       latestAvailableRevision,

@@ -18,6 +18,7 @@ export type Part =
   | 'controller manager'
   | 'scheduler'
   | 'Node'
+  | 'installer'
   | 'master'
   | 'control plane';
 
@@ -47,6 +48,7 @@ const graph: Record<Part, Dependencies> = {
   'controller manager': { needs: ['API writes', 'permissions'], runsOn: staticPod },
   scheduler: { needs: ['API writes', 'permissions'], runsOn: staticPod },
   Node: { needs: ['machine', 'runtime', 'clock', 'API writes', 'permissions'] },
+  installer: { needs: ['Node', 'kubelet'] },
   master: { needs: ['Node', 'API server'] },
   'control plane': { needs: ['master', 'controller manager', 'scheduler'] },
 };

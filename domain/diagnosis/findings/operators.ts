@@ -11,6 +11,8 @@ import {
   type Occurrence,
   updaterTimeoutMinutes,
 } from '../definition.ts';
+import { operatorNames } from '../overview/impact.ts';
+import { stuckRevisions } from '../revisions.ts';
 import { slowDiskPattern } from './etcd/space.ts';
 
 /** Findings that quote OpenShift's cluster operators. */
@@ -47,7 +49,7 @@ export const operatorFindings = {
     symptomOf: 'control plane',
     find: (context) => {
       const { masters, platform } = context.observation;
-      const degraded = unhealthyOperators(context);
+      const degraded = unhealthyOperators(context).filter((one) => !hasStuckRevision(one, context));
       const blamed = new Set(degraded.flatMap(({ message }) => nodeIn(message, context) ?? []));
       const [only] = blamed.size === 1 ? blamed : [];
       const isSingleNode = masters.length === 1 && existing(context.observation.workers)?.length === 0;
@@ -91,6 +93,13 @@ function unhealthyOperators(context: DiagnosisContext): ClusterOperator[] {
   return failingOperators(context).filter(
     (one) => !isBeingUpdated(one, context) && !(one.name === 'etcd' && slowDiskPattern.test(one.message)),
   );
+}
+
+/** RevisionStuck quotes such an operator and names the master. During an update, that finding may be only a note. */
+function hasStuckRevision({ name, available, message }: ClusterOperator, context: DiagnosisContext): boolean {
+  if (!available || isUpdating(context) || !/(Installer|MissingStaticPod)\w*Degraded/.test(message))
+    return false;
+  return stuckRevisions(context.observation).some(({ operator }) => operatorNames[operator.kind] === name);
 }
 
 function updatingOperators(context: DiagnosisContext): Occurrence[] {

@@ -45,7 +45,7 @@ export const operatorNames = {
   kubeapiserver: 'kube-apiserver',
   kubecontrollermanager: 'kube-controller-manager',
   kubescheduler: 'kube-scheduler',
-};
+} as const;
 
 /** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
 export function healthyComponents(observation: Observation, fault?: 'etcd'): string[] {

@@ -11,6 +11,7 @@ import {
   unreachableBySsh,
   unresponsiveNode,
 } from '../observations.ts';
+import { stuckCluster } from '../revisions.ts';
 import type { Fault } from './faults.ts';
 
 /** Faults of OpenShift components, certificates, worker nodes and hosts. */
@@ -73,6 +74,11 @@ export const platformFaults: Fault[] = [
       rollOutRevision(observation);
       stopStaticPods(observation);
     },
+  ],
+  [
+    'an installer keeps failing',
+    ['RevisionStuck on master-1'],
+    (observation) => stuckCluster(undefined, observation),
   ],
   [
     'an operator is degraded for an unrelated reason',

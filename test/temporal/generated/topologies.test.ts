@@ -114,6 +114,17 @@ const cases: Partial<Record<RunbookName, Record<string, Case>>> = {
       refusal: 'EvidenceIncomplete',
     },
   },
+  StaticPodRevision: {
+    'forces one revision for five masters': {
+      faults: { 'installer-stuck': [4] },
+      effects: ['force revision'],
+    },
+    'refuses a single master': {
+      size: 1,
+      faults: { 'installer-stuck': [0] },
+      refusal: 'TopologyNotSupported',
+    },
+  },
   ControlPlaneCertificates: {
     'restarts five masters in turn': { faults: { 'certificates-expiring': [0] }, effects: renewals(all) },
     'refuses an early renewal while one of five is off': {

@@ -138,6 +138,7 @@ export const incidents: Record<string, Record<string, Incident>> = {
     },
     rollback: { cluster: lostQuorum, abortAt: 'fenceMasters' },
   },
+  StaticPodRevision: { 'failing installer': { cluster: withFault('installer-stuck') } },
   ControlPlaneCertificates: {
     'before expiry': { cluster: (name) => kubeadmCluster(name, 20, 200) },
     'after a long shutdown': {

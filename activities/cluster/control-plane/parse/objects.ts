@@ -72,18 +72,23 @@ export function parseMirrorPods(pods: PodObject[]): MirrorPod[] {
 }
 
 function parseMirrorPod(pod: PodObject, configHash: string): MirrorPod {
-  const { namespace = '', name = '', uid = '', deletionTimestamp } = pod.metadata ?? {};
+  const { namespace = '', name = '', uid = '', deletionTimestamp, labels } = pod.metadata ?? {};
   const statusTime = statusTimeOf(pod);
   return {
     namespace,
     name,
     uid,
     configHash,
+    ...revisionIn(labels),
     phase: redact(pod.status?.phase ?? '', 40),
     ready: conditionOf(pod.status?.conditions, 'Ready')?.status === 'True',
     ...ifDefined({ statusTime }),
     terminating: deletionTimestamp !== undefined,
   };
+}
+
+function revisionIn({ revision = '' }: Record<string, string> = {}): Pick<MirrorPod, 'revision'> {
+  return /^\d{1,9}$/.test(revision) ? { revision: Number(revision) } : {};
 }
 
 /**

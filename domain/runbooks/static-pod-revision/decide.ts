@@ -1,0 +1,113 @@
+import { evidenceFrom, existing, factOf, type Reading } from '../../cluster/reading.ts';
+import {
+  describeStuck,
+  operandName,
+  type OperatorKind,
+  revisionFacts,
+  type StuckRevision,
+  stuckRevisions,
+} from '../../diagnosis/revisions.ts';
+import { onPlatform } from '../../platform/index.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { pinStepScripts, planSteps } from '../../run/step.ts';
+import { type Decision, propose, type Refuse } from '../../run/verdict.ts';
+import { asSentence } from '../../text.ts';
+import type { RevisionParameters, RevisionPlan } from './parameters.ts';
+import { checkRollouts, checkStuckRevision, evidenceOf, mastersWithOperands } from './preflight.ts';
+import { refuse, refuseFor } from './refusals.ts';
+import { impactOf, revisionSteps } from './steps.ts';
+
+export interface RevisionDecision extends DecisionInput {
+  /** The operators whose resource cpr may patch. */
+  closer?: Reading<OperatorKind[]>;
+}
+
+/**
+ * Decides whether to force a new revision. If several are stuck, each run repairs one. The first failed check
+ * determines the refusal:
+ *
+ * 1. The operators can be read (`EvidenceIncomplete`), and a revision is stuck (`NoRevisionStuck`, `RollOutInProgress`).
+ * 2. Its operator is managed (`OperatorUnmanaged`), cpr has not forced a revision in vain (`RevisionAlreadyForced`),
+ *    and there are several masters (`TopologyNotSupported`).
+ * 3. Nothing else restarts pods (`UpgradeInProgress`, `MachineConfigRollOut`, `RollOutInProgress`).
+ * 4. The stuck master works otherwise (`MasterCannotInstall`), and the others are in the inventory and healthy
+ *    (`OtherMasterUnknown`, `OtherMasterUnhealthy`).
+ * 5. cpr may patch the operator's resource (`PowersMissing`).
+ */
+export function decideStaticPodRevision(input: RevisionDecision): Decision<RevisionPlan> {
+  const { observation, request } = input;
+  const { operators } = observation.platform;
+  const { node } = request;
+  if (node !== undefined && !observation.masters.some(({ name }) => name === node))
+    return refuse('UnknownNode', `${node} is not a master of ${observation.cluster}`, []);
+  if (!operators.known)
+    return refuse('EvidenceIncomplete', 'could not read the operators', [
+      factOf(operators, 'Operators', () => ''),
+    ]);
+  const verdicts = stuckRevisions(observation)
+    .filter(({ status }) => node === undefined || status.nodeName === node)
+    .map((stuck) => evaluate(stuck, input));
+  return verdicts.find(({ kind }) => kind === 'proceed') ?? verdicts[0] ?? nothingStuck(input);
+}
+
+function nothingStuck({ observation, request }: RevisionDecision): Refuse {
+  const rollout = checkRollouts({ observation });
+  if (rollout) return refuseFor(rollout);
+  const { operators } = observation.platform;
+  const where = request.node === undefined ? `in ${observation.cluster}` : `on ${request.node}`;
+  return refuse(
+    'NoRevisionStuck',
+    `no revision of the API server, the controller manager or the scheduler is stuck ${where}`,
+    evidenceFrom(operators.source, (existing(operators) ?? []).flatMap(revisionFacts)),
+  );
+}
+
+function evaluate(stuck: StuckRevision, input: RevisionDecision): Decision<RevisionPlan> {
+  const { observation, runId, scripts } = input;
+  const failure = checkStuckRevision({ observation, stuck });
+  const refusal = failure ? refuseFor(failure) : checkPermission(stuck.operator.kind, input);
+  if (refusal) return refusal;
+  const pins: RevisionParameters = {
+    ...onPlatform(observation),
+    runId,
+    scripts: pinStepScripts(scripts, revisionSteps),
+    operator: stuck.operator.kind,
+    revision: stuck.operator.latestAvailableRevision,
+    node: stuck.status.nodeName,
+    masters: mastersWithOperands(observation).map(({ name }) => name),
+  };
+  // The error and the number of failures change with every retry, so they are evidence and not part of the plan.
+  const plan = planRevision(observation.cluster, pins, asSentence(describeStuck(stuck)));
+  return propose(plan, evidenceOf({ observation, stuck }));
+}
+
+/** A site that has upgraded cpr has the permission only after it has applied the new role. */
+function checkPermission(kind: OperatorKind, { closer }: RevisionDecision): Refuse | undefined {
+  const object = `${kind}s/cluster`;
+  if (closer?.known && closer.value.includes(kind)) return undefined;
+  const evidence = closer ? [factOf(closer, `permission to patch ${object}`, () => 'denied')] : [];
+  if (!closer?.known)
+    return refuse('EvidenceIncomplete', `could not determine whether cpr may patch ${object}`, evidence);
+  const because = `cpr may not patch ${object}, because its account lacks the role in 42-static-pod-revision.yaml`;
+  return refuse('PowersMissing', because, evidence);
+}
+
+function planRevision(cluster: string, pins: RevisionParameters, because: string): RevisionPlan {
+  const operand = operandName(pins.operator);
+  return {
+    runbook: 'StaticPodRevision',
+    cluster,
+    target: pins.node,
+    because,
+    steps: planSteps(revisionSteps, { cluster, pins }, pins.node),
+    proof: [
+      `the operator has created a revision after ${pins.revision}`,
+      `${operand} runs that revision and is ready on every master`,
+    ],
+    residualRisk: [
+      impactOf(pins),
+      'The new revision has the same configuration as the stuck one. If it gets stuck too, cpr does not force another.',
+    ],
+    pins,
+  };
+}
