@@ -30,6 +30,7 @@ import { podFindings, staticPodFindings } from './findings/node/static-pods.ts';
 import { unitFindings } from './findings/node/units.ts';
 import { operatorFindings } from './findings/operators.ts';
 import { platformFindings } from './findings/platform.ts';
+import { revisionFindings } from './findings/revisions.ts';
 
 /** In dependency order, deepest first. Findings of equal severity are listed in this order. */
 const entries = {
@@ -60,6 +61,7 @@ const entries = {
   ...admissionFindings,
   ...controllerFindings,
   ...staticPodFindings,
+  ...revisionFindings,
   ...platformFindings,
   ...backupFindings,
   ...operatorFindings,
