@@ -39,7 +39,7 @@ export function replacementObservationOf(
     ...observation,
     old,
     join: joinObservationOf(cluster, name),
-    provision: provisionObservationOf(observation),
+    provision: provisionObservationOf(observation, cluster),
   };
 }
 
@@ -85,7 +85,7 @@ function joinObservationOf(cluster: EtcdModel, name: string): JoinObservation {
   };
 }
 
-/** The model's masters keep their names and addresses. */
+/** The model's masters keep their names and addresses, unless a ControlPlaneMachineSet replaces one. */
 export function simulatedReplacement(
   load: () => EtcdModel,
   clock: () => Date,

@@ -82,6 +82,7 @@ export const nodeScripts = [
   'delete-node.sh',
   'update-roles.sh',
   'read-machine-set.sh',
+  'change-machine.sh',
   'join-token.sh',
   'join-master.sh',
   'reset-join.sh',

@@ -43,6 +43,7 @@ const allowedWhilePaused: readonly (keyof Activities | 'recheckPlan')[] = [
   'inspectReplacement',
   'verifyNewMaster',
   'awaitOldMachine',
+  'isOldMachineDeleted',
   'awaitOldNodeGone',
   'awaitNewNode',
   'verifyNewMember',

@@ -7,10 +7,12 @@ import type { NamedNode } from '../../domain/runbooks/master-replacement/openshi
 import {
   entryOf,
   goalOf,
+  type ProvisionInput,
   type ProvisionParameters,
 } from '../../domain/runbooks/master-replacement/openshift/parameters.ts';
 import {
   abortMeans,
+  abortMeansWithSet,
   type ProvisionStepId,
 } from '../../domain/runbooks/master-replacement/openshift/steps.ts';
 import { abortable } from '../engine/execute/point-of-no-return.ts';
@@ -30,15 +32,23 @@ import { changeMember, recheck } from './observe.ts';
 /** As in EtcdRecovery: one rollout before the promotion, and two after it. */
 const settleMs = 60 * 60_000;
 
+/** How long the provider may take before the step blocks. */
+const deletionMs = 20 * 60_000;
+const creationMs = 40 * 60_000;
+
 /** A retry looks for the new Node again, because the user may have replaced a machine that did not work. */
 const findNodeAgain = { from: ['await-new-node'] };
 
-/** The steps on OpenShift, in order. A person replaces the machine, and the operator adds its member. */
+/**
+ * The steps on OpenShift, in order. A person or the ControlPlaneMachineSet replaces the machine, and the operator adds
+ * its member.
+ */
 export function awaitNewMachine(
   plan: Plan<'MasterReplacement', ProvisionParameters>,
 ): Procedure<ProvisionStepId> {
   const { cluster, target, pins } = plan;
   const approved = { cluster, pins };
+  const afterAbort = pins.machineSet ? abortMeansWithSet : abortMeans;
   /** Set by `await-new-node`, which cannot be skipped. */
   let node!: NamedNode;
   /** The name under which the inventory lists this master. */
@@ -53,12 +63,27 @@ export function awaitNewMachine(
     'remove-dead-member': {
       recheck: ({ run }) => recheck(run, plan),
       run: (step) =>
-        step.pastPointOfNoReturn(() => step.activities.removeMember(approved, changeMember), abortMeans),
+        step.pastPointOfNoReturn(() => step.activities.removeMember(approved, changeMember), afterAbort),
+    },
+
+    'delete-machine': {
+      // After the deletion, the new Machine and its member could fail these checks, and nothing is left to prevent.
+      async recheck({ run, reads }) {
+        if (!(await reads.isOldMachineDeleted(approved))) await recheck(run, plan);
+      },
+      run: (step) =>
+        step.pastPointOfNoReturn(() => step.activities.deleteOldMachine(approved, changeMember), afterAbort),
+    },
+
+    'remove-etcd-hook': {
+      // For the same reason there is no recheck. The activity itself checks the Node and every member list.
+      run: (step) =>
+        step.pastPointOfNoReturn(() => step.activities.removeEtcdHook(approved, changeMember), afterAbort),
     },
 
     'await-deletion': {
       async run(step) {
-        await waitForPerson(step, (options) => step.activities.awaitOldNodeGone(approved, options));
+        await waitForMachine(step, step.activities.awaitOldNodeGone, approved, deletionMs);
         return { changed: false, sentence: `The old Node ${target} is gone` };
       },
     },
@@ -67,7 +92,7 @@ export function awaitNewMachine(
 
     'await-new-node': {
       async run(step) {
-        node = await waitForPerson(step, (options) => step.activities.awaitNewNode(approved, options));
+        node = await waitForMachine(step, step.activities.awaitNewNode, approved, creationMs);
         return {
           changed: false,
           sentence: `The new master is ${node.name} at ${node.internalIps.join(', ')}`,
@@ -136,6 +161,18 @@ export function awaitNewMachine(
 
     'resume-remediators': resumeRemediators(plan),
   };
+}
+
+/** A wait for the ControlPlaneMachineSet has a time limit, because nobody is expected to watch it. */
+function waitForMachine<T>(
+  step: StepContext,
+  wait: (input: ProvisionInput & { timeoutMs?: number }, options: StepOptions) => Promise<T>,
+  approved: ProvisionInput,
+  timeoutMs: number,
+): Promise<T> {
+  return approved.pins.machineSet
+    ? abortable(step.run, () => wait({ ...approved, timeoutMs }, waitsUpTo(timeoutMs, 2)))
+    : waitForPerson(step, (options) => wait(approved, options));
 }
 
 /** Waits for up to a year. Each activity heartbeats, so neither the wait nor a worker's restart adds to the history. */

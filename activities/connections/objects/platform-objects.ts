@@ -3,9 +3,17 @@ import type { Address, Condition, ContainerStatus, ObjectMeta } from './objects.
 /** The fields of OpenShift objects and etcd pods that cpr reads. All are optional, as in objects.ts. */
 
 export interface MachineObject {
-  metadata?: ObjectMeta;
-  spec?: { lifecycleHooks?: { preDrain?: { name?: string; owner?: string }[] } };
-  status?: { phase?: string; addresses?: Address[]; nodeRef?: { name?: string } };
+  metadata?: ObjectMeta & { ownerReferences?: { uid?: string; controller?: boolean }[] };
+  spec?: {
+    lifecycleHooks?: Partial<Record<'preDrain' | 'preTerminate', { name?: string; owner?: string }[]>>;
+  };
+  status?: {
+    phase?: string;
+    addresses?: Address[];
+    nodeRef?: { name?: string };
+    errorMessage?: string;
+    conditions?: Condition[];
+  };
 }
 
 export interface EtcdPodObject {

@@ -15,10 +15,10 @@ import {
   checkOldNodeGone,
   type Progress,
 } from '../../../domain/runbooks/master-replacement/openshift/waits.ts';
-import { poll, sleep } from '../../../lib/wait.ts';
+import { poll } from '../../../lib/wait.ts';
 import { observeEtcd } from '../../cluster/etcd/observe/observe-etcd.ts';
 import { retryOnConflict } from '../../cluster/platform/update-object.ts';
-import { bindToCluster, type ClusterRegistry } from '../../common/cluster-registry.ts';
+import { bindTo, bindToCluster, type ClusterRegistry } from '../../common/cluster-registry.ts';
 import { failure } from '../../common/failure.ts';
 import { reportWaiting } from '../../common/heartbeat.ts';
 import { type SoakTimes, waitUntilStable } from '../../common/wait-until-stable.ts';
@@ -28,24 +28,36 @@ import { readEtcdSecret } from '../../connections/objects/platform-reads.ts';
 import { deleteSecret, renewCertificates } from '../../etcd-recovery/certificates.ts';
 import { findNode } from '../inspect-join.ts';
 import { releaseFromGuards } from '../old-machine.ts';
+import { deleteOldMachine, isOldMachineDeleted, removeEtcdHook } from './change-machine.ts';
 import { readRegistered } from './inspect.ts';
+import { outcomeOf } from './progress.ts';
 
 const POLL_MS = 5000;
 /** A rollout restarts members, and changed roles take a moment to apply. */
 const READABLE_MS = 5 * 60_000;
 
+/** A wait for a person has no time limit. */
+type WaitInput = ProvisionInput & { timeoutMs?: number };
+
 export function createProvisionActivities(registry: ClusterRegistry) {
   const onCluster = bindToCluster(registry);
+  const onMasters = bindTo(registry, ({ cluster, pins: { scripts } }: ProvisionInput) => ({
+    cluster,
+    scripts,
+  }));
   return {
-    awaitOldNodeGone: onCluster((access, { pins }: ProvisionInput) =>
-      awaitPerson(access, (registered) => checkOldNodeGone(registered, pins)),
+    isOldMachineDeleted: onCluster(isOldMachineDeleted),
+    deleteOldMachine: onMasters(deleteOldMachine),
+    removeEtcdHook: onMasters(removeEtcdHook),
+    awaitOldNodeGone: onCluster((access, { pins, timeoutMs }: WaitInput) =>
+      awaitProgress(access, (registered) => checkOldNodeGone(registered, pins), timeoutMs),
     ),
     retireOldNode: onCluster(async (access, { cluster, pins }: ProvisionInput) => {
       await releaseFromGuards(cluster, pins.target.node);
       return await deleteUnusedSecrets(access, pins.target.node);
     }),
-    awaitNewNode: onCluster((access, { pins }: ProvisionInput) =>
-      awaitPerson(access, (registered) => checkNewNode(registered, pins)),
+    awaitNewNode: onCluster((access, { pins, timeoutMs }: WaitInput) =>
+      awaitProgress(access, (registered) => checkNewNode(registered, pins), timeoutMs),
     ),
     prepareNewMember: onCluster(prepareNewMember),
     verifyNewMember: onCluster((access, { soakMs, timeoutMs, ...input }: NewNodeInput & SoakTimes) =>
@@ -60,19 +72,21 @@ export function createProvisionActivities(registry: ClusterRegistry) {
 
 export type ProvisionActivities = ReturnType<typeof createProvisionActivities>;
 
-async function awaitPerson<T>(
+async function awaitProgress<T>(
   access: ClusterAccess,
   check: (registered: Registered) => Progress<T>,
+  timeoutMs = Infinity,
 ): Promise<T> {
-  for (;;) {
+  const read = async (): Promise<Progress<T>> => {
     const registered = await readRegistered(access);
     const progress: Progress<T> = registered.known
       ? check(registered.value)
       : { waiting: [`for the API (now: ${registered.why})`] };
-    if ('done' in progress) return progress.done;
-    reportWaiting(progress.waiting);
-    await sleep(POLL_MS, access.signal);
-  }
+    if ('waiting' in progress) reportWaiting(progress.waiting);
+    return progress;
+  };
+  const until = (progress: Progress<T>) => !('waiting' in progress);
+  return outcomeOf(await poll(read, { until, everyMs: POLL_MS, timeoutMs, signal: access.signal }));
 }
 
 export async function deleteUnusedSecrets(access: ClusterAccess, node: string): Promise<ActivityResult> {

@@ -1,5 +1,5 @@
 import { isHostName } from '../../../domain/cluster/master-entry.ts';
-import { unknown } from '../../../domain/cluster/reading.ts';
+import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type {
   ProvisionObservation,
   Registered,
@@ -8,8 +8,10 @@ import { readingOf } from '../../cluster/control-plane/readings.ts';
 import { parseNode } from '../../cluster/etcd/parse/master.ts';
 import { type NodeAccess, runScript } from '../../cluster/etcd/run-script.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
+import { requireValue } from '../../connections/node/script-values.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
 import { listMachines } from '../../connections/objects/platform-reads.ts';
+import { parseMachineSet, parseRegisteredMachine } from './parse.ts';
 
 export async function inspectProvisioning(
   access: ClusterAccess,
@@ -20,14 +22,19 @@ export async function inspectProvisioning(
     readRegistered(access),
     ...others.map((node) => readingOf(readMachineSet(access, node), `the API server on ${node}`)),
   ]);
-  const machineSet =
-    answers.find(({ known }) => known) ?? answers[0] ?? unknown('there is no other master', 'the inventory');
-  return { provision: { registered, machineSet } };
+  const answer =
+    answers.find((one) => one.known) ?? answers[0] ?? unknown('there is no other master', 'the inventory');
+  if (!answer.known) return { provision: { registered, machineSet: answer } };
+  const { state, set } = answer.value;
+  const machineSet = known(state, answer.source);
+  return { provision: { registered, machineSet, ...(set && { activeSet: known(set, answer.source) }) } };
 }
 
 async function readMachineSet(access: NodeAccess, node: string) {
-  const { state } = await runScript(access, node, ['read-machine-set.sh'], 50_000);
-  if (state === 'Active' || state === 'Inactive' || state === 'absent') return state;
+  const values = await runScript(access, node, ['read-machine-set.sh'], 50_000);
+  const { state } = values;
+  if (state === 'Active') return { state, set: parseMachineSet(requireValue(values, 'set')) } as const;
+  if (state === 'Inactive' || state === 'absent') return { state, set: undefined } as const;
   throw new Error('its state is neither Active nor Inactive');
 }
 
@@ -47,10 +54,7 @@ export function readRegistered(access: ClusterAccess): Promise<ProvisionObservat
           internalIps: node.internalIps.filter(isHostName),
         });
       }),
-      machines: machines.map(({ metadata: { name = '', uid = '', annotations } = {} }) => {
-        const host = annotations?.['metal3.io/BareMetalHost']?.split('/').at(-1) ?? '';
-        return isHostName(host) ? { name, uid, host } : { name, uid };
-      }),
+      machines: machines.map(parseRegisteredMachine),
     };
   });
   return readingOf(reading, 'GET nodes and machines');

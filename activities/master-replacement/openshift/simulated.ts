@@ -5,34 +5,65 @@ import {
   verifyNewMember,
 } from '../../../domain/runbooks/master-replacement/openshift/new-member.ts';
 import type { ProvisionObservation } from '../../../domain/runbooks/master-replacement/openshift/observation.ts';
+import type { ProvisionInput } from '../../../domain/runbooks/master-replacement/openshift/parameters.ts';
+import {
+  checkNewNode,
+  checkOldNodeGone,
+} from '../../../domain/runbooks/master-replacement/openshift/waits.ts';
 import { failure } from '../../common/failure.ts';
 import { etcdObservationOf } from '../../simulator/etcd/observe.ts';
 import { tick } from '../../simulator/etcd/operator.ts';
 import { etcdMasterIn, type EtcdModel } from '../../simulator/etcd/state.ts';
 import { change, unchanged } from '../../simulator/kubelet/actions.ts';
 import { etcdMaster, knownValue } from '../../simulator/observations/etcd.ts';
-import { healthyNode } from '../../simulator/state.ts';
 import type { ProvisionActivities } from './activities.ts';
+import { outcomeOf } from './progress.ts';
+import { createMissingMachine, finishDeletions, startNewMaster } from './simulated-set.ts';
 
 const maxTicks = 100;
 
-export function provisionObservationOf({ masters }: EtcdObservation): ProvisionObservation {
+export function provisionObservationOf(
+  { masters }: EtcdObservation,
+  { model: { machineSet } }: EtcdModel,
+): ProvisionObservation {
   const nodes = masters.flatMap(({ name, node }) => (node.known ? { name, ...node.value } : []));
   const machines = masters.flatMap(({ machine }) => {
     const own = valueOf(machine);
     return own?.state === 'present' ? { name: own.name, uid: `uid-${own.name}` } : [];
   });
+  const source = 'read-machine-set.sh';
   return {
-    machineSet: known('absent', 'read-machine-set.sh'),
-    registered: known({ nodes, machines }, 'GET nodes and machines'),
+    machineSet: known(machineSet ? 'Active' : 'absent', source),
+    ...(machineSet && { activeSet: known(machineSet.set, source) }),
+    registered: known({ nodes, machines: machineSet?.machines ?? machines }, 'GET nodes and machines'),
   };
 }
 
 /** MasterReplacement on OpenShift. The simulated person acts at once, and reuses the name and address. */
 export function simulatedProvisioning(load: () => EtcdModel, clock: () => Date): ProvisionActivities {
   const observe = () => etcdObservationOf(load(), clock());
+  const oldMachineOf = ({ pins }: ProvisionInput) =>
+    load().model.machineSet?.machines.find(({ uid }) => uid === pins.oldMachine?.uid);
   return {
-    awaitOldNodeGone: async () => true,
+    isOldMachineDeleted: async (input) => oldMachineOf(input)?.isDeleting ?? true,
+    async deleteOldMachine(input) {
+      const machine = oldMachineOf(input);
+      if (!machine || machine.isDeleting) return unchanged('The Machine was already deleted.');
+      machine.isDeleting = true;
+      return change(load(), `delete machine ${machine.name}`, `Deleted Machine ${machine.name}.`);
+    },
+    async removeEtcdHook(input) {
+      const machine = oldMachineOf(input);
+      if (!machine?.hasEtcdHook) return unchanged('The etcd hook was already removed.');
+      machine.hasEtcdHook = false;
+      return change(load(), `remove hook of ${machine.name}`, `Removed the etcd hook from ${machine.name}.`);
+    },
+    async awaitOldNodeGone({ pins }) {
+      const { machineSet } = load().model;
+      if (!machineSet) return true;
+      finishDeletions(machineSet);
+      return outcomeOf(checkOldNodeGone({ nodes: [], machines: machineSet.machines }, pins));
+    },
     async retireOldNode({ pins: { target } }) {
       const master = etcdMasterIn(load(), target.node);
       if (master.secrets === '') return unchanged('The Secrets are already deleted.');
@@ -40,19 +71,15 @@ export function simulatedProvisioning(load: () => EtcdModel, clock: () => Date):
       return change(load(), `delete secrets of ${target.node}`, `Deleted the Secrets of ${target.node}.`);
     },
     async awaitNewNode({ pins }) {
-      const name = pins.target.node;
-      const master = etcdMasterIn(load(), name);
-      if (master.stopped) {
-        Object.assign(master, {
-          stopped: false,
-          ready: true,
-          ssh: true,
-          kubelet: 'well',
-          data: 'lost',
-          revision: 0,
-        });
-        load().nodes[name] = healthyNode();
+      const [cluster, name] = [load(), pins.target.node];
+      const { machineSet } = cluster.model;
+      if (machineSet) {
+        finishDeletions(machineSet);
+        createMissingMachine(cluster, machineSet, name);
+        const { registered } = provisionObservationOf(observe(), cluster);
+        return outcomeOf(checkNewNode(knownValue(registered), pins));
       }
+      if (etcdMasterIn(cluster, name).stopped) startNewMaster(cluster, name);
       return { name, ...knownValue(etcdMaster(observe(), name).node) };
     },
     async prepareNewMember(input) {

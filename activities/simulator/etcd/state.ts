@@ -1,4 +1,8 @@
 import type { OperatorKind } from '../../../domain/cluster/etcd/operator/kind.ts';
+import type {
+  MachineSet,
+  MasterMachine,
+} from '../../../domain/runbooks/master-replacement/openshift/observation.ts';
 import { failure } from '../../common/failure.ts';
 import { addressOf, clusterId, memberIds } from '../observations/etcd.ts';
 import type { SimulatedCluster } from '../state.ts';
@@ -34,11 +38,20 @@ export interface SimulatedEtcd {
   /** Defaults to a healthy database. */
   database?: SimulatedDatabase;
   upgrading: boolean;
+  /** An active ControlPlaneMachineSet. */
+  machineSet?: SimulatedMachineSet;
   /** How many ticks each reaction takes. */
   lag: { revision: number; installer: number; join: number; machine: number | 'never' };
   /** Ticks that each reaction has waited so far. */
   counters: Record<string, number>;
   nextId: number;
+}
+
+export interface SimulatedMachineSet {
+  set: MachineSet;
+  machines: MasterMachine[];
+  /** The provider fails to create instances, with this error. */
+  providerError?: string;
 }
 
 export interface SimulatedMember {

@@ -1,3 +1,4 @@
+import type { EtcdMaster } from '../../cluster/etcd/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { describeOutageRisk } from '../../cluster/topology.ts';
 import { onPlatform } from '../../platform/index.ts';
@@ -6,6 +7,7 @@ import { pinScripts, planSteps, scriptsOf } from '../../run/step.ts';
 import { type Decision, propose, type Refuse, wait } from '../../run/verdict.ts';
 import { checkOldMachine, findMembership, type Membership } from './membership.ts';
 import type { OldMaster, ReplacementDecision, ReplacementObservation } from './observation.ts';
+import type { ProvisionParameters } from './openshift/parameters.ts';
 import type { JoinParameters, ReplacementParameters, ReplacementPlan } from './parameters.ts';
 import { replacementOn } from './platforms.ts';
 import { refuse } from './refusals.ts';
@@ -28,13 +30,19 @@ export function decideReplacement(input: ReplacementDecision): Decision<Replacem
   const evidence = [factOf(master.kubelet, `the kubelet of ${old.name}`, ({ detail }) => detail)];
   if (!master.kubelet.known)
     return refuse('EvidenceIncomplete', `the Lease of ${old.name} is unknown`, evidence);
-  if (master.kubelet.value.authenticates)
+  const first = master.kubelet.value.authenticates ? 'its Lease must expire' : awaitedOfNode(master, pins);
+  if (first !== undefined)
     return wait(
       'KubeletRecentlySeen',
-      `the kubelet of ${old.name} was running a moment ago, so its Lease must expire first`,
+      `the kubelet of ${old.name} was running a moment ago, so ${first} first`,
       evidence,
     );
   return propose(buildPlan(cluster, pins, membership), evidence);
+}
+
+/** The Machine of a Ready Node is never deleted, and a Node stays Ready for a while after its Lease has expired. */
+function awaitedOfNode({ node }: EtcdMaster, { machineSet }: AnyParameters): string | undefined {
+  return machineSet && valueOf(node)?.ready === 'True' ? 'its Node must become NotReady' : undefined;
 }
 
 function isReinstalled({ old, join }: ReplacementObservation): boolean {
@@ -99,24 +107,22 @@ function buildPlan(
   };
 }
 
+type AnyParameters = ReplacementParameters & Partial<JoinParameters & ProvisionParameters>;
+
 /** Whether a new plan concerns the same machines and members. The run may already have removed the old ones. */
-export function isSameReplacement(approved: ReplacementParameters, now: ReplacementParameters): boolean {
+export function isSameReplacement(approved: AnyParameters, now: AnyParameters): boolean {
   const { member = approved.target.member } = now.target;
   const { uid = approved.old.uid } = now.old;
+  const { oldMachine = approved.oldMachine } = now;
   return (
     identityOf(approved) === identityOf(now) &&
     member?.id === approved.target.member?.id &&
-    uid === approved.old.uid
+    uid === approved.old.uid &&
+    oldMachine?.uid === approved.oldMachine?.uid
   );
 }
 
-function identityOf({
-  clusterId,
-  survivors,
-  target,
-  machine,
-  source,
-}: ReplacementParameters & Partial<JoinParameters>): string {
+function identityOf({ clusterId, survivors, target, machine, source, machineSet }: AnyParameters): string {
   return JSON.stringify([
     clusterId,
     survivors.map(({ memberId }) => memberId).toSorted(),
@@ -124,5 +130,6 @@ function identityOf({
     machine?.id,
     machine?.address,
     source?.sha256,
+    machineSet?.uid,
   ]);
 }

@@ -40,7 +40,17 @@ export const replacementRefusals = {
   },
   MachineSetActive: {
     nextStep:
-      'The set replaces a deleted Machine. If the deletion takes more than ten minutes and the other masters are healthy, remove the `lifecycleHooks` of that Machine. When the new master is Ready, run `cpr setup` again.',
+      "Correct what the evidence shows, or replace the master manually: delete its Machine and, if that takes more than ten minutes and the other masters are healthy, remove the Machine's `lifecycleHooks`. When the new master is Ready, run `cpr setup` again.",
+  },
+  MachineSetUpdating: {
+    nextStep:
+      'Compare the set with its Machines: `oc -n openshift-machine-api get controlplanemachineset,machines`. If its template was just changed, revert that change. If it has already created a replacement for the dead master, delete the old Machine. Then start again.',
+    reobserve: 'always',
+  },
+  MachineSetDegraded: {
+    nextStep:
+      'Correct what the evidence shows, then start again. If a new Machine has failed, fix the cause and delete that Machine, so that the set creates another.',
+    reobserve: 'was-shown',
   },
   SeveralMastersMissing: {
     nextStep:

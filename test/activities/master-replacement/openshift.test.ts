@@ -10,8 +10,15 @@ import { noTransport } from '../support/stub-transport.ts';
 
 const pathsOf = (node: string) =>
   certificateSecrets(node).map((name) => `/api/v1/namespaces/openshift-etcd/secrets/${name}`);
-const listing = (...states: string[]) =>
-  `echo '${JSON.stringify({ items: states.map((state) => ({ spec: { state } })) })}'`;
+const reported = {
+  observedGeneration: 2,
+  readyReplicas: 2,
+  conditions: [{ type: 'Degraded', status: 'False' }],
+};
+const listing = (state: string, status: object = reported) => {
+  const spec = { state, replicas: 3, strategy: { type: 'OnDelete' } };
+  return `echo '${JSON.stringify({ items: [{ metadata: { uid: 'set', generation: 2 }, spec, status }] })}'`;
+};
 
 async function withSecrets(t: TestContext) {
   const api = await fakeObjects(t);
@@ -35,24 +42,50 @@ describe("the old member's Secrets", () => {
   });
 });
 
+async function inspect(t: TestContext, definition: string, sets: string) {
+  const node = fakeNode(t);
+  node.write(
+    'bin/kubectl',
+    `#!/bin/sh\ncase "$*" in *customresourcedefinition*) ${definition} ;; *) ${sets} ;; esac\n`,
+  );
+  const access = { cluster: clusterWith('master-1'), transport: node.transport, signal: t.signal };
+  return (await inspectProvisioning(access, 'master-2')).provision;
+}
+
 describe('the ControlPlaneMachineSet', () => {
   for (const [title, definition, sets, expected] of [
     ['without its definition', 'true', 'false', 'absent'],
-    ['without an object', 'echo crd', listing(), 'absent'],
+    ['without an object', 'echo crd', `echo '{"items": []}'`, 'absent'],
     ['if it says so', 'echo crd', listing('Active'), 'Active'],
-    ['if its definition is unreadable', 'false', listing(), 'unknown'],
+    ['even without a status', 'echo crd', listing('Inactive', {}), 'Inactive'],
+    ['if it is active without a status', 'echo crd', listing('Active', {}), 'unknown'],
+    ['if its definition is unreadable', 'false', listing('Inactive'), 'unknown'],
     ['if it is unreadable', 'echo crd', 'false', 'unknown'],
     ['after an empty response', 'echo crd', 'true', 'unknown'],
     ['in a new state', 'echo crd', listing('Paused'), 'unknown'],
-  ])
+  ] as const)
     it(`is ${expected} ${title}`, async (t) => {
-      const node = fakeNode(t);
-      node.write(
-        'bin/kubectl',
-        `#!/bin/sh\ncase "$*" in *customresourcedefinition*) ${definition} ;; *) ${sets} ;; esac\n`,
-      );
-      const access = { cluster: clusterWith('master-1'), transport: node.transport, signal: t.signal };
-      const { provision } = await inspectProvisioning(access, 'master-2');
-      assert.equal(valueOf(provision.machineSet) ?? 'unknown', expected);
+      assert.equal(valueOf((await inspect(t, definition, sets)).machineSet) ?? 'unknown', expected);
     });
+
+  it('has no updated Machine if the count is omitted', async (t) => {
+    assert.deepEqual(valueOf((await inspect(t, 'echo crd', listing('Active'))).activeSet), {
+      uid: 'set',
+      strategy: 'OnDelete',
+      replicas: 3,
+      isDeleting: false,
+      isObserved: true,
+      readyReplicas: 2,
+      updatedReplicas: 0,
+    });
+  });
+
+  it('is degraded unless the condition is False', async (t) => {
+    const conditions = [
+      { type: 'Degraded', status: 'Unknown' },
+      { type: 'Error', status: 'True' },
+    ];
+    const set = valueOf((await inspect(t, 'echo crd', listing('Active', { conditions }))).activeSet);
+    assert.deepEqual([typeof set?.degraded, typeof set?.error, set?.isObserved], ['string', 'string', false]);
+  });
 });

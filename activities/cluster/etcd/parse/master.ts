@@ -25,10 +25,14 @@ export function parseNode({ metadata = {}, status = {} }: NodeObject): MasterNod
   };
 }
 
-function internalIps(addresses: Address[] = []): string[] {
+export function internalIps(addresses: Address[] = []): string[] {
   return addresses
     .filter(({ type, address }) => type === 'InternalIP' && address !== undefined)
     .map(({ address = '' }) => verbatim(address, 60));
+}
+
+export function isEtcdHook({ name, owner }: { name?: string; owner?: string }): boolean {
+  return name === 'EtcdQuorumOperator' && owner === 'clusteroperator/etcd';
 }
 
 const machineAnnotation = 'machine.openshift.io/machine';
@@ -53,9 +57,7 @@ export function parseMachine(
     phase: redact(status.phase ?? '', 40),
     addresses: internalIps(status.addresses),
     deleting: metadata.deletionTimestamp !== undefined,
-    quorumHook: (spec.lifecycleHooks?.preDrain ?? []).some(
-      ({ name, owner }) => name === 'EtcdQuorumOperator' && owner === 'clusteroperator/etcd',
-    ),
+    quorumHook: (spec.lifecycleHooks?.preDrain ?? []).some(isEtcdHook),
   };
 }
 

@@ -8,6 +8,8 @@ export interface ProvisionParameters extends ReplacementParameters, Pick<GoalPar
   oldMachine?: MachineRef;
   /** A surviving master's Machine. Absent without the Machine API. */
   template?: MachineRef;
+  /** The active ControlPlaneMachineSet, which creates the new Machine. Without it, a person does. */
+  machineSet?: { uid: string };
 }
 
 export interface ProvisionInput {

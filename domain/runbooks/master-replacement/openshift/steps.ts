@@ -7,10 +7,13 @@ import {
 import type { Step } from '../../../run/step.ts';
 import { type CommonStepId, pauseRemediators, resumeRemediators, snapshotSteps } from '../steps.ts';
 import type { ProvisionParameters } from './parameters.ts';
+import { ocMachineApi } from './waits.ts';
 
 export type ProvisionStepId =
   | CommonStepId
   | 'remove-dead-member'
+  | 'delete-machine'
+  | 'remove-etcd-hook'
   | 'await-deletion'
   | 'delete-secrets'
   | 'await-new-node'
@@ -23,6 +26,9 @@ type ProvisionStep = Step<{ pins: ProvisionParameters }, ProvisionStepId>;
 
 export const abortMeans =
   'the old member stays removed, and the health checks are resumed; start again later or, if the operator has added a new master by then, run `cpr setup`';
+
+export const abortMeansWithSet =
+  'the old member stays removed, and the health checks are resumed; if its Machine was deleted, the set still replaces it; start again later or, if the operator has added a new master by then, run `cpr setup`';
 
 const removeMember: ProvisionStep = {
   id: 'remove-dead-member',
@@ -43,17 +49,66 @@ const removeMember: ProvisionStep = {
   script: 'change-member.sh',
 };
 
+const deletesMachine: ProvisionStep['when'] = ({ pins }) =>
+  pins.machineSet !== undefined && pins.oldMachine !== undefined;
+
+const ifMasterReturned =
+  'If the old master is running again, abort. Otherwise, fix the reported error and retry.';
+
+const deleteMachine: ProvisionStep = {
+  id: 'delete-machine',
+  title: 'Delete the old Machine',
+  when: deletesMachine,
+  text: ({ pins: { oldMachine } }) => ({
+    sentence: 'Delete the old Machine, so that the ControlPlaneMachineSet creates a new one',
+    changes: {
+      what: `Machine ${oldMachine?.name} with UID ${oldMachine?.uid}`,
+      from: 'listed, without an etcd member',
+      to: 'deleted; the provider destroys its instance, and deletes its Node',
+    },
+    risk: 'irreversible',
+    proof: 'the Machine is being deleted, or is gone',
+  }),
+  script: 'change-machine.sh',
+  advice: () => ifMasterReturned,
+};
+
+const removeEtcdHook: ProvisionStep = {
+  id: 'remove-etcd-hook',
+  title: 'Remove the etcd hook from the old Machine',
+  when: deletesMachine,
+  text: ({ pins: { oldMachine } }) => ({
+    sentence: 'Remove the etcd hook from the old Machine, unless the etcd operator has done so',
+    changes: {
+      what: `Machine ${oldMachine?.name}, preDrain hook EtcdQuorumOperator`,
+      from: 'blocks the deletion',
+      to: "removed if no other member lists one at the Machine's addresses; other hooks stay",
+    },
+    risk: 'irreversible',
+    proof: 'the Machine no longer has that hook',
+  }),
+  script: 'change-machine.sh',
+  advice: () => ifMasterReturned,
+};
+
 const awaitDeletion: ProvisionStep = {
   id: 'await-deletion',
-  title: 'Wait for you to delete the old master',
+  title: ({ pins }) =>
+    pins.machineSet ? 'Wait until the old master is gone' : 'Wait for you to delete the old master',
   verifies: true,
-  text: ({ pins: { target, oldMachine } }) => {
-    const machine = oldMachine ? `Machine ${oldMachine.name} and ` : '';
+  text: ({ pins: { target, oldMachine, machineSet } }) => {
+    const objects = `${oldMachine ? `Machine ${oldMachine.name} and ` : ''}Node ${target.node}`;
     return {
-      sentence: `Wait for you to delete the old master: ${machine}Node ${target.node}`,
+      sentence: machineSet
+        ? `Wait until the old master is gone: ${objects}`
+        : `Wait for you to delete the old master: ${objects}`,
       proof: 'the old Node and its Machine are gone',
     };
   },
+  advice: ({ pins: { machineSet, oldMachine } }) =>
+    machineSet &&
+    oldMachine &&
+    `Check the Machine's events: \`${ocMachineApi} describe machine ${oldMachine.name}\`. Then retry to keep waiting.`,
 };
 
 /**
@@ -77,12 +132,18 @@ const deleteSecrets: ProvisionStep = {
 
 const awaitNode: ProvisionStep = {
   id: 'await-new-node',
-  title: 'Wait for you to create the new master',
+  title: ({ pins }) =>
+    pins.machineSet ? 'Wait for the new master' : 'Wait for you to create the new master',
   verifies: true,
-  text: () => ({
-    sentence: 'Wait for you to create the new master, under any name and address',
+  text: ({ pins }) => ({
+    sentence: pins.machineSet
+      ? 'Wait for the new master, whose name and address the ControlPlaneMachineSet and the provider choose'
+      : 'Wait for you to create the new master, under any name and address',
     proof: 'there is exactly one new master Node, and it is Ready',
   }),
+  advice: ({ pins }) =>
+    pins.machineSet &&
+    `Check \`${ocMachineApi} describe controlplanemachineset,machines\` and \`oc get csr\`. If the new Machine has failed, fix the cause and delete that Machine, so that the set creates another. Then retry to keep waiting.`,
 };
 
 const recordNode: ProvisionStep = {
@@ -159,6 +220,8 @@ export const provisionSteps: readonly ProvisionStep[] = [
   ...snapshotSteps,
   pauseRemediators,
   removeMember,
+  deleteMachine,
+  removeEtcdHook,
   awaitDeletion,
   deleteSecrets,
   awaitNode,

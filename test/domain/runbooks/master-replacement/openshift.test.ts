@@ -6,7 +6,7 @@ import type { SimulatedMaster } from '../../../../activities/simulator/etcd/stat
 import { practiceFaults } from '../../../../activities/simulator/faults.ts';
 import { etcdMaster, knownValue } from '../../../../activities/simulator/observations/etcd.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
-import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { unknown } from '../../../../domain/cluster/reading.ts';
 import type { ReplaceChoices } from '../../../../domain/run/choices/replace.ts';
 import { decideReplacement } from '../../../../domain/runbooks/master-replacement/decide.ts';
 import {
@@ -126,14 +126,6 @@ describe('the decision to replace an OpenShift master', () => {
     const cluster = healthyEtcd('prod');
     cluster.model.members.length = 1;
     assert.equal(refusal(undefined, {}, cluster).reason, 'SeveralMastersMissing');
-  });
-
-  it('defers only to an active machine set', () => {
-    assert.match(
-      refusal(({ provision }) => (provision.machineSet = known('Active', ''))).handOver,
-      /delete machine \S*master-1`/,
-    );
-    planned(({ provision }) => (provision.machineSet = known('Inactive', '')));
   });
 
   it('ignores what waits only for the dead master', () => {
