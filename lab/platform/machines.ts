@@ -7,7 +7,7 @@ export const MACHINE_NAMESPACE = 'openshift-machine-api';
 export const MACHINES = `/apis/machine.openshift.io/v1beta1/namespaces/${MACHINE_NAMESPACE}/machines`;
 
 export interface MachineObject {
-  metadata: Metadata;
+  metadata: Metadata & { ownerReferences?: { kind: string }[] };
   spec?: { lifecycleHooks?: { preDrain?: { name: string; owner: string }[] } };
   status?: { phase?: string; addresses?: Address[]; nodeRef?: { name: string } };
 }

@@ -6,6 +6,7 @@ import { runEtcdOperator } from '../operator/operator.ts';
 import { labSettings } from '../settings.ts';
 import { servingApprover } from './approver.ts';
 import { runLoops } from './loops.ts';
+import { machineProvider, machineSetController } from './machine-set.ts';
 import { machineStatusFollower } from './machines.ts';
 import { staticPodOperatorsFollower } from './static-pods.ts';
 import { workerLeases } from './workers.ts';
@@ -36,7 +37,14 @@ async function main(): Promise<void> {
   // Exit if the lab's directory is deleted manually.
   const watch = setInterval(() => existsSync(lab.dir) || stop.abort(), 2000);
   const { signal } = stop;
-  const loops = [machineStatusFollower(), servingApprover(), staticPodOperatorsFollower(), workerLeases()];
+  const loops = [
+    machineStatusFollower(),
+    machineSetController(),
+    machineProvider(),
+    servingApprover(),
+    staticPodOperatorsFollower(),
+    workerLeases(),
+  ];
   const usesStandIn = lab.etcdOperator === 'stand-in';
   await Promise.all([
     runLoops(loops, { lab, signal, write }),

@@ -54,6 +54,25 @@ export const machineKinds: readonly Kind[] = [
   },
   {
     ...MACHINE,
+    version: 'v1',
+    kind: 'ControlPlaneMachineSet',
+    plural: 'controlplanemachinesets',
+    spec: fields({
+      state: oneOf('Active', 'Inactive'),
+      replicas: integer,
+      strategy: fields({ type: oneOf('RollingUpdate', 'OnDelete') }),
+      template: anything,
+    }),
+    status: fields({
+      conditions,
+      observedGeneration: long,
+      replicas: integer,
+      readyReplicas: integer,
+      updatedReplicas: integer,
+    }),
+  },
+  {
+    ...MACHINE,
     kind: 'MachineHealthCheck',
     plural: 'machinehealthchecks',
     shortName: 'mhc',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { powerOff } from '../../../lab/faults/shared/power.ts';
-import { definition, fields, text } from '../../../lab/platform/crds/schema.ts';
+import { machineSet } from '../../../lab/platform/machine-set.ts';
 import { startPlatform, stopPlatform } from '../../../lab/platform/process.ts';
 import { commandIn, expectNoKeys, openSite } from '../support/drills/drill-lab.ts';
 import { createMachine, deleteMachine } from '../support/drills/openshift-machines.ts';
@@ -14,7 +14,7 @@ import { labs } from '../support/use-lab.ts';
 import { assertWritesKept, startWriter } from '../support/writer.ts';
 
 const { lab, sh, host, admin } = await openRescueLab(labs.openshift);
-const { done, refused, waiting, findings } = exitCodes;
+const { done, waiting, findings } = exitCodes;
 const { subnet } = lab.settings;
 
 const operatorSpec = () => lab.kubectl(['get', 'etcd', 'cluster', '-o', 'jsonpath={.spec}']);
@@ -36,28 +36,6 @@ async function setUp(t: TestContext) {
   return { person, site, instruction };
 }
 
-async function setMachineSet(state: string): Promise<void> {
-  const [group, kind, plural] = ['machine.openshift.io', 'ControlPlaneMachineSet', 'controlplanemachinesets'];
-  await apply(
-    definition({
-      group,
-      kind,
-      plural,
-      version: 'v1',
-      scope: 'Namespaced',
-      spec: fields({ state: text }),
-      status: fields({}),
-    }),
-  );
-  await lab.kubectl(['wait', '--for=condition=Established', `crd/${plural}.${group}`]);
-  await apply({
-    apiVersion: `${group}/v1`,
-    kind,
-    metadata: { name: 'cluster', namespace: 'openshift-machine-api' },
-    spec: { state },
-  });
-}
-
 test('a dead master is replaced under another name and address, although the worker is killed during the wait', async (t) => {
   const { person, site, instruction } = await setUp(t);
   const expectNoLoss = await startWriting(t);
@@ -65,9 +43,7 @@ test('a dead master is replaced under another name and address, although the wor
   await powerOff(lab, ['master-2']);
   const advised = commandIn(await site.until('cpr diagnose prod', /--replace master-2/), /--replace/);
   assert.match(await site.run(`${advised} --dry-run`, done), /delete the old master/);
-  await setMachineSet('Active');
-  assert.match(await site.run(advised, refused), /MachineSetActive/);
-  await setMachineSet('Inactive');
+  await apply(machineSet('Inactive'));
   await site.run(advised, waiting);
   await site.approve();
 

@@ -38,11 +38,20 @@ export async function createMachine(
   command: string,
   { name = slot, address = lab.address(slot) } = {},
 ): Promise<void> {
-  const { api, settings } = lab;
   const copy = parse(await lab.kubectl(command.split(' ').slice(1, -1)));
-  const machine = machineName(settings, name);
+  const machine = machineName(lab.settings, name);
   const metadata = { ...copy.metadata, name: machine, annotations: {} };
   await lab.kubectl(['create', '-f', '-'], { input: stringify({ ...copy, metadata, status: undefined }) });
+  await startInstance(lab, slot, { machine, name, address });
+}
+
+/** Boots the instance of a new Machine in place of the lab's node `slot`, and links its Node to the Machine. */
+export async function startInstance(
+  lab: Lab,
+  slot: string,
+  { machine, name, address }: Record<'machine' | 'name' | 'address', string>,
+): Promise<void> {
+  const { api } = lab;
   await boot(lab, slot, name, address);
   const isReady = () => approvePending(api, { clientsOf: [name] }).then(() => notReady(api, [name]));
   await waitUntil(`${name} is Ready`, isReady, { withinMs: 300_000 });
