@@ -76,7 +76,7 @@ export function parseClusterVersion({ status = {} }: ClusterVersionObject): Clus
 }
 
 /** A pool counts as updating unless it reports Updating=False. */
-export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineConfigPool {
+export function parsePool({ metadata = {}, spec, status = {} }: PoolObject): MachineConfigPool {
   const updating = conditionOf(status.conditions, 'Updating');
   const degraded = conditionOf(status.conditions, 'NodeDegraded');
   const description = [degraded?.reason, degraded?.message].filter(Boolean).join(': ');
@@ -85,6 +85,7 @@ export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineCo
     updating: updating?.status !== 'False' && !isOnlyWaitingForNodes({ metadata, status }),
     since: timeOf(updating?.lastTransitionTime),
     ...(degraded?.status === 'True' ? { degraded: redact(description, 300) } : {}),
+    ...(spec?.paused === true && { paused: true }),
   };
 }
 
@@ -92,7 +93,7 @@ export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineCo
  * A pool also reports Updating while one of its nodes is cordoned or not ready, even though every node has the latest
  * configuration and none will be rebooted.
  */
-function isOnlyWaitingForNodes({ metadata, status }: Required<PoolObject>): boolean {
+function isOnlyWaitingForNodes({ metadata, status }: Required<Omit<PoolObject, 'spec'>>): boolean {
   const { machineCount, updatedMachineCount, readyMachineCount, observedGeneration } = status;
   if (machineCount === undefined || readyMachineCount === undefined) return false;
   const isCurrent = observedGeneration !== undefined && observedGeneration === metadata.generation;

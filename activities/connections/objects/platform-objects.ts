@@ -58,6 +58,7 @@ export interface ClusterVersionObject {
 
 export interface PoolObject {
   metadata?: ObjectMeta & { generation?: number };
+  spec?: { paused?: boolean };
   status?: {
     conditions?: Condition[];
     observedGeneration?: number;

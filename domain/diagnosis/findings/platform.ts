@@ -1,6 +1,7 @@
-import { existing, valueOf } from '../../cluster/reading.ts';
+import type { MasterObservation } from '../../cluster/observation.ts';
+import { type Evidence, evidenceFrom, existing, valueOf } from '../../cluster/reading.ts';
 import { shortListOf } from '../../text.ts';
-import { type FindingDefinition, isWithinMinutes } from '../definition.ts';
+import { type FindingDefinition, isWithinMinutes, type Occurrence } from '../definition.ts';
 
 /** Faults outside the control plane, usually caused by a control plane fault. */
 export const platformFindings = {
@@ -79,3 +80,27 @@ export const platformFindings = {
     },
   },
 } satisfies Record<string, FindingDefinition>;
+
+const onDiskState = /unexpected on-disk state.*(mismatch for file|could not stat file)/;
+
+const driftAdvice =
+  "Restore the file's content and mode from /etc/machine-config-daemon/currentconfig on that node. To keep an edit, put it into a MachineConfig. Creating /run/machine-config-daemon-force also restores the file, but reboots the node.";
+
+/** The pool's message is shortened, and may name only the first master. */
+function driftOn(
+  { name, node }: MasterObservation,
+  ofPool: string,
+  evidence: Evidence[],
+): Occurrence | undefined {
+  const error = valueOf(node)?.machineConfig?.error ?? (ofPool.includes(`Node ${name} is`) ? ofPool : '');
+  if (!onDiskState.test(error)) return undefined;
+  return {
+    severity: 'warning',
+    node: name,
+    headline: `the machine-config daemon on ${name} is degraded`,
+    sentence: `the machine-config daemon on ${name} has found a changed file, and applies no update until it is restored`,
+    evidence,
+    errors: evidenceFrom(node.source, [`the machine-config daemon on ${name} reports: ${error}`]),
+    fix: driftAdvice,
+  };
+}

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { REGISTRY_UNIT } from '../../../lab/rhcos/registry.ts';
 import { INFRA } from '../../../lab/settings.ts';
 import { openOpenShiftOutages } from '../support/rescue/openshift-outages.ts';
 import { approve } from '../support/rescue/rescue-lab.ts';
 import { labs } from '../support/use-lab.ts';
 import { startWriter } from '../support/writer.ts';
-import type { Finding } from '../../../domain/diagnosis/finding.ts';
 
 const outages = await openOpenShiftOutages(labs.openshift);
 const { lab, sh, ada, host, node, apply, inject, heal, causes, expectCause, expectRepaired, refusalOf } =
@@ -18,7 +18,10 @@ test('damaged image storage is wiped, but only while every image can be pulled a
   t.after(() => sh(INFRA, `systemctl start ${REGISTRY_UNIT}`));
   await sh(INFRA, `systemctl stop ${REGISTRY_UNIT}`);
   const unproven = await expectCause('ContainerRuntimeFailing');
-  assert.deepEqual([unproven.misconfiguration?.kind, 'runbook' in unproven.remedy], ['storage-damaged', false]);
+  assert.deepEqual(
+    [unproven.misconfiguration?.kind, 'runbook' in unproven.remedy],
+    ['storage-damaged', false],
+  );
   assert.match(unproven.fix!, /lab\.local\S+ cannot be pulled again/);
   await sh(INFRA, `systemctl start ${REGISTRY_UNIT}`);
   const writer = await startWriter(lab);

@@ -1,6 +1,8 @@
 import type { Client } from '@temporalio/client';
 import { withKubeadmPki } from '../../../activities/control-plane-certificates/simulated.ts';
+import { activateMachineSet } from '../../../activities/master-replacement/openshift/simulated-set.ts';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
+import { requireEtcd } from '../../../activities/simulator/etcd/state.ts';
 import { type PracticeFaultName, practiceFaults } from '../../../activities/simulator/faults.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
@@ -76,6 +78,10 @@ export const incidents: Record<string, Record<string, Incident>> = {
       },
     },
     'dead OpenShift master': { cluster: withFault('node-off'), request: { node: 'master-1', replace: {} } },
+    'active machine set': {
+      cluster: changed(withFault('node-off'), (cluster) => activateMachineSet(requireEtcd(cluster))),
+      request: { node: 'master-1', replace: {} },
+    },
     'failed join': { cluster: withFault('master-reinstalled'), abortAt: 'joinMaster' },
   },
   KubeletAuthRecovery: {

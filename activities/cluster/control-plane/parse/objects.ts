@@ -41,7 +41,17 @@ export function parseNode({ metadata = {}, status }: NodeObject, lease?: LeaseOb
     readyReason: ready.reason,
     readyMessage: ready.message,
     ...(renewed === undefined ? {} : { leaseRenewedAt: timeOf(renewed) || redact(renewed, 40) }),
+    ...parseMachineConfig(metadata.annotations),
   };
+}
+
+function parseMachineConfig(annotations: Record<string, string> = {}): Pick<NodeStatus, 'machineConfig'> {
+  const [current, desired, state, reason] = ['currentConfig', 'desiredConfig', 'state', 'reason'].map(
+    (name) => annotations[`machineconfiguration.openshift.io/${name}`],
+  );
+  if (!current || !desired) return {};
+  const error = state === 'Degraded' && reason && { error: redact(reason) };
+  return { machineConfig: { current: verbatim(current, 253), desired: verbatim(desired, 253), ...error } };
 }
 
 /** The pressure conditions that are True. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { Finding } from '../../../../domain/diagnosis/finding.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lib/progress.ts';
 import { poll } from '../../../../lib/wait.ts';
 import type { LabRequest } from '../use-lab.ts';
 import { approve, openRescueLab } from './rescue-lab.ts';
-import type { Finding } from '../../../../domain/diagnosis/finding.ts';
 
 /** Diagnoses and repairs the faults of a lab with CRI-O, as a person with only the package and an SSH key would. */
 export async function openOpenShiftOutages(request: LabRequest) {
