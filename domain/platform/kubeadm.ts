@@ -12,6 +12,7 @@ export const kubeadm: Platform = {
   extraChecks: [],
   canBeRebuilt: true,
   kubeletStartsRuntime: false,
+  startupFactor: 1,
   layout: {
     etcdNamespace: 'kube-system',
     etcdSelector: 'component=etcd,tier=control-plane',

@@ -10,6 +10,8 @@ export const openshift: Platform = {
   extraChecks: ['operators'],
   canBeRebuilt: false,
   kubeletStartsRuntime: true,
+  // etcd and the API server wait until their ports have no connections, including closed ones.
+  startupFactor: 3,
   layout: {
     etcdNamespace,
     etcdSelector: 'app=etcd',

@@ -21,6 +21,8 @@ export interface Platform {
   canBeRebuilt: boolean;
   /** The runtime's unit is normally disabled, because the kubelet's unit requires it. */
   kubeletStartsRuntime: boolean;
+  /** How many times longer than kubeadm's its static pods take to start. */
+  startupFactor: number;
   layout: Layout;
   members: MemberLifecycle;
   credentials: Credentials;

@@ -32,11 +32,13 @@ export async function readOperators(session: ApiSession): Promise<Omit<PlatformV
       source,
       ifKindExists((api) => load(api).then(parse)),
     );
+  // A table does not show whether a pool is paused, which matters only once there is a fault.
+  const listPools = session.isBrief ? platform.listPoolsAsTable : platform.listPools;
   const [staticPods, clusterOperators, version, pools, hosts, metal3] = await Promise.all([
     readUnlessBrief(session, 'GET operator.openshift.io/v1 …/cluster', ifKindExists(readStaticPodOperators)),
     readKind('GET clusteroperators', platform.listClusterOperators, (all) => all.map(parseClusterOperator)),
     readKind('GET clusterversions/version', platform.readClusterVersionAsTable, parseClusterVersion),
-    readKind('GET machineconfigpools', platform.listPoolsAsTable, (all) => all.map(parsePool)),
+    readKind('GET machineconfigpools', listPools, (all) => all.map(parsePool)),
     readKind('GET baremetalhosts in openshift-machine-api', platform.listHosts, parseHosts),
     readUnlessBrief(session, 'GET deployments/metal3 in openshift-machine-api', readMetal3),
   ]);

@@ -5,21 +5,21 @@ import { type FindingDefinition, isWithinMinutes, type Occurrence } from '../def
 
 /** Faults outside the control plane, usually caused by a control plane fault. */
 export const platformFindings = {
-  /** Usually because a worker node cannot be drained before its reboot. */
+  /** Usually because a node cannot be drained before its reboot, or one of its files was edited. */
   ConfigurationStuck: {
     headline: 'a machine config rollout is stuck',
     symptomOf: 'master',
-    find: ({ observation: { platform } }) =>
-      (existing(platform.pools) ?? [])
-        .filter(({ degraded }) => degraded !== undefined)
-        .map(({ name, degraded }) => ({
-          severity: 'warning',
-          headline: `the machine config rollout in pool ${name} is stuck`,
-          sentence: `the pool ${name} reports: ${degraded}`,
-          evidence: [
-            { fact: `MachineConfigPool ${name}: ${degraded}`, source: platform.pools?.source ?? '' },
-          ],
-        })),
+    find: ({ observation: { platform, masters } }) =>
+      (existing(platform.pools) ?? []).flatMap(({ name, degraded }): Occurrence[] => {
+        if (degraded === undefined) return [];
+        const source = platform.pools?.source ?? '';
+        const evidence = [{ fact: `MachineConfigPool ${name}: ${degraded}`, source }];
+        const drifted = name === 'master' ? masters.flatMap((master) => driftOn(master, degraded, evidence) ?? []) : [];
+        if (drifted.length > 0) return drifted;
+        const headline = `the machine config rollout in pool ${name} is stuck`;
+        const advice = onDiskState.test(degraded) && { fix: driftAdvice };
+        return [{ severity: 'warning', headline, sentence: `the pool ${name} reports: ${degraded}`, evidence, ...advice }];
+      }),
   },
 
   WorkersNotReady: {

@@ -8,6 +8,7 @@ import { mainContainerOf, respondsLocally, secondsSince } from '../programs.ts';
 import { causesIn } from './causes.ts';
 import { isStoppedUnit } from './corrections.ts';
 import { faultsIn } from './faults.ts';
+import { platformOf } from '../../platform/index.ts';
 
 /** A program that has run for this long has accepted its configuration, because it would otherwise have exited. */
 const STARTED_SECONDS = 10;
@@ -39,9 +40,10 @@ export function findRemainingFault(
   if (own.length > 0)
     return !isGuess && own.every((cause) => wasHidden(cause, repaired)) ? own[0] : undefined;
   const seconds = Math.min(...programs.map((program) => secondsWorking(master, program, observation)));
-  if (seconds >= SETTLED_SECONDS) return causes[0];
+  if (seconds >= SETTLED_SECONDS * platformOf(observation).startupFactor) return causes[0];
   return seconds >= STARTED_SECONDS ? causes.find(hasKnownReason) : undefined;
 }
+
 
 function hasKnownReason({ misconfiguration, differences }: Finding): boolean {
   return misconfiguration !== undefined || differences?.isCertain === true;

@@ -163,12 +163,14 @@ const controlPlaneWorks: Condition = {
   },
 };
 
+export const masterWorks = [controlPlaneWorks, kubeletConnected, nodeReady] as const;
+
 export function verifyControlPlane(faultsOn: FaultsOn) {
   return verifyStep({
     id: 'control-plane',
     title: 'Verify the control plane',
     timeoutSeconds: 180,
-    until: [controlPlaneWorks, kubeletConnected, nodeReady],
+    until: masterWorks,
     repairs: faultsOn,
   });
 }

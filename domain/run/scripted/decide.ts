@@ -166,7 +166,10 @@ function actionOf(
     return {
       ...common,
       ...(rollBackOnFailure && { rollBackOnFailure }),
-      ...(repairs && { repairs: repairs(master, observation) }),
+      ...(repairs && {
+        repairs: repairs(master, observation),
+        timeoutSeconds: timeoutSeconds * platformOf(observation).startupFactor,
+      }),
     };
   }
   const { script, rollback } = step;

@@ -195,10 +195,9 @@ function changedLines(file: ReportedFile, isPublic: boolean): Lines {
 /** `isPublic`: OpenShift's own templates generate the reference. Only its variables may then be secret. */
 function linesBetween(text: string | undefined, reference: string | undefined, isPublic: boolean): Lines {
   const edits = text === undefined || reference === undefined ? [] : editsBetween(text, reference);
-  const expected = edits.flatMap((edit) => edit.expected);
   const publicLines = isPublic
-    ? expected.filter((line) => !/\bvalue:|Environment=|pass|token|secret=/i.test(line))
+    ? linesOf(reference ?? '').filter((line) => !/\bvalue:|Environment=|pass|token|secret=/i.test(line))
     : [];
   const show = (lines: string[]) => firstLines(lines, (line) => redactAgainst(line, publicLines));
-  return { found: show(edits.flatMap((edit) => edit.found)), expected: show(expected) };
+  return { found: show(edits.flatMap((edit) => edit.found)), expected: show(edits.flatMap((edit) => edit.expected)) };
 }

@@ -5,6 +5,8 @@
 
 cpr::expect_node "$1"
 REPORTED=0
+# The key of the file that was reported last.
+declare KEY
 
 # Reports a file as "ORIGIN SHA256 MODE CHANGE_TIME file|link PATH", and sets KEY to its key.
 # Arguments: ORIGIN PATH [REFERENCE_FILE]

@@ -36,7 +36,7 @@ images::try() {
         directory=$ROOT/var/tmp/cpr-image-$CPR_RUN
         command=(timeout 900 skopeo copy --quiet)
     fi
-    export REGISTRY_AUTH_FILE=$ROOT/var/lib/kubelet/config.json
+    command+=(--authfile "$ROOT/var/lib/kubelet/config.json")
     if ! error=$("${command[@]}" "docker://$2" ${directory:+"dir:$directory"} 2>&1 >/dev/null); then
         echo "$2 $(cpr::last_error - <<<"${error:-the registry did not respond in time}")"
     fi
