@@ -30,7 +30,6 @@ const optionalManifests: Record<string, string> = {
   '40-etcd-observe.yaml':
     'EtcdRecovery cannot create a plan, and neither a restore nor a master replacement can finish',
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates, and no runbook can pause health checks',
-  '42-static-pod-revision.yaml': 'StaticPodRevision cannot create a plan',
   'kubeadm/41-etcd-recovery.yaml': 'a recovery cannot pause health checks',
 };
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */

@@ -1,18 +1,45 @@
 import { quorumGuardOf } from '../../domain/cluster/etcd/operator/kind.ts';
+import { overrideTargets } from '../../domain/overrides/override.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
-import { setRedeploymentReason } from '../cluster/platform/force-redeployment.ts';
 import { parseEtcdOperator } from '../cluster/platform/parse-platform.ts';
-import { messageOf } from '../common/failure.ts';
+import { patchOnce, retryOnConflict } from '../cluster/platform/update-object.ts';
+import { failure, messageOf } from '../common/failure.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
+import { readOverrideTarget } from '../connections/objects/reads.ts';
 
-/** The value identifies the run. */
-export function forceRedeployment(
+const path = overrideTargets['etcd-unsafe-override'].object;
+
+interface EtcdObject {
+  metadata?: { resourceVersion?: string };
+  spec?: { forceRedeploymentReason?: string };
+}
+
+/** Any new value makes the operator create a revision. The value identifies the run. */
+export async function forceRedeployment(
   access: ClusterAccess,
   { runId }: Pick<EtcdParameters, 'runId'>,
 ): Promise<ActivityResult> {
-  return setRedeploymentReason(access, { kind: 'etcd', reason: `control-plane-recovery run ${runId}` });
+  const reason = `control-plane-recovery run ${runId}`;
+  return await retryOnConflict(access, async (api) => {
+    const read = async () => (await readOverrideTarget(api, path)) as EtcdObject;
+    const { metadata, spec } = await read();
+    if (spec?.forceRedeploymentReason === reason)
+      return { changed: false, sentence: `forceRedeploymentReason is already "${reason}"` };
+    const version = metadata?.resourceVersion;
+    if (version === undefined || spec === undefined)
+      throw failure('PreconditionFailed', 'etcds/cluster has no resourceVersion or no spec');
+    const patch = [
+      { op: 'test' as const, path: '/metadata/resourceVersion', value: version },
+      { op: 'add' as const, path: '/spec/forceRedeploymentReason', value: reason },
+    ];
+    await patchOnce(api, path, patch, async () => (await read()).spec?.forceRedeploymentReason === reason);
+    return {
+      changed: true,
+      sentence: `forceRedeploymentReason is "${reason}": the operator will create a new revision`,
+    };
+  });
 }
 
 export interface QuorumGuardStatus {

@@ -1,6 +1,7 @@
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { existing, type Reading } from '../../domain/cluster/reading.ts';
-import { type OperatorKind, redeploymentReason } from '../../domain/diagnosis/revisions.ts';
+import type { StaticPodOperator } from '../../domain/cluster/platform-view.ts';
+import { existing } from '../../domain/cluster/reading.ts';
+import { redeploymentReason } from '../../domain/diagnosis/revisions.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type {
   RevisionActivityInput,
@@ -8,52 +9,67 @@ import type {
 } from '../../domain/runbooks/static-pod-revision/parameters.ts';
 import { checkBeforeForcing } from '../../domain/runbooks/static-pod-revision/preflight.ts';
 import { observeControlPlane } from '../cluster/control-plane/observe-control-plane.ts';
-import { canI } from '../cluster/control-plane/read-permissions.ts';
-import { readingOf } from '../cluster/control-plane/readings.ts';
-import { setRedeploymentReason } from '../cluster/platform/force-redeployment.ts';
+import { type Command, runScript } from '../cluster/etcd/run-script.ts';
 import { parseStaticPodOperator } from '../cluster/platform/parse-operators.ts';
 import { failure } from '../common/failure.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
 
-export const revisionOperators: OperatorKind[] = ['kubeapiserver', 'kubecontrollermanager', 'kubescheduler'];
+/** Operators write their status in bursts. After this many conflicts, the next attempt starts with a new observation. */
+const MAX_TRIES = 5;
+/** The script makes up to three requests, each of which may take 20 seconds. */
+const SCRIPT_TIMEOUT_MS = 90_000;
 
-/** The operators whose resource cpr may patch. Only this runbook asks, so a health check costs no more. */
-export function readRevisionPermissions(access: ClusterAccess): Promise<Reading<OperatorKind[]>> {
-  const patch = { group: 'operator.openshift.io', verb: 'patch', name: 'cluster' };
-  const permitted = withApi(access, async (api) => {
-    const allowed = await Promise.all(
-      revisionOperators.map((kind) => canI(api, { ...patch, resource: `${kind}s` })),
-    );
-    return revisionOperators.filter((_, index) => allowed[index]);
-  });
-  return readingOf(permitted, 'POST selfsubjectaccessreviews');
-}
-
-/** An attempt that finds the run's own value needs no checks, and would fail them: the rollout has begun. */
+/**
+ * The script patches only the version of the object that was checked here. An attempt that finds the run's own value
+ * needs no checks, and would fail them: the rollout has begun.
+ */
 export async function forceNewRevision(
   access: ClusterAccess,
   { pins }: RevisionActivityInput,
+  attempt: number,
 ): Promise<ActivityResult> {
-  const { operator: kind } = pins;
+  const { operator: kind, executor, runId } = pins;
+  const reason = redeploymentReason(pins);
   const observation = await observeControlPlane(access.cluster, access.transport, access.signal);
-  const observed = existing(observation.platform.operators)?.find((one) => one.kind === kind);
-  return await setRedeploymentReason(access, { kind, reason: redeploymentReason(pins) }, (object) => {
-    requireSafeToForce(observation, pins);
-    // The observation takes seconds, in which the operator or an administrator may have acted.
-    const current = parseStaticPodOperator(kind, object);
-    if (current.forceRedeploymentReason !== observed?.forceRedeploymentReason)
-      throw notForced('someone else has just forced one');
-    const { platform } = observation;
-    const operators = { ...platform.operators, value: [current] };
-    requireSafeToForce({ ...observation, platform: { ...platform, operators } }, pins);
-  });
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
+    const object = await withApi(access, (api) => readStaticPodOperator(api, `${kind}s`));
+    if (object.spec?.forceRedeploymentReason === reason) return forcedResult(reason, false);
+    const because = checkCurrent(parseStaticPodOperator(kind, object), observation, pins);
+    if (because !== undefined) throw notForced(because, attempt);
+    const version = object.metadata?.resourceVersion;
+    if (version === undefined) throw notForced(`${kind}s/cluster has no resourceVersion`, attempt);
+    const command: Command = ['force-revision.sh', kind, version, reason];
+    const { state, changed } = await runScript(access, executor, command, SCRIPT_TIMEOUT_MS, runId);
+    if (state === 'forced') return forcedResult(reason, changed === 'yes');
+  }
+  throw failure('ApiUnreachable', `could not update ${kind}s/cluster: too many conflicts`);
 }
 
-export function requireSafeToForce(observation: Observation, pins: RevisionParameters): void {
+/** The observation takes seconds, in which the operator or an administrator may have acted. */
+function checkCurrent(
+  current: StaticPodOperator,
+  observation: Observation,
+  pins: RevisionParameters,
+): string | undefined {
   const because = checkBeforeForcing(observation, pins);
-  if (because !== undefined) throw notForced(because);
+  if (because !== undefined) return because;
+  const { platform } = observation;
+  const observed = existing(platform.operators)?.find(({ kind }) => kind === current.kind);
+  if (current.forceRedeploymentReason !== observed?.forceRedeploymentReason)
+    return 'someone else has just forced one';
+  const operators = { ...platform.operators, value: [current] };
+  return checkBeforeForcing({ ...observation, platform: { ...platform, operators } }, pins);
 }
 
-function notForced(because: string): Error {
-  return failure('PreconditionFailed', `not forcing a revision now: ${because}`, { unbegun: true });
+function forcedResult(reason: string, changed: boolean): ActivityResult {
+  const sentence = changed
+    ? `forceRedeploymentReason is "${reason}": the operator will create a new revision`
+    : `forceRedeploymentReason is already "${reason}"`;
+  return { changed, sentence };
+}
+
+/** The script of an earlier attempt may have lost its connection and still make the change. */
+export function notForced(because: string, attempt: number): Error {
+  return failure('PreconditionFailed', `not forcing a revision now: ${because}`, { unbegun: attempt === 1 });
 }

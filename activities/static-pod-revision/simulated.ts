@@ -1,25 +1,26 @@
-import { existing, known } from '../../domain/cluster/reading.ts';
+import { existing } from '../../domain/cluster/reading.ts';
 import { redeploymentReason } from '../../domain/diagnosis/revisions.ts';
 import { verifiedResult } from '../../domain/run/activities.ts';
 import { verifyNewRevision } from '../../domain/runbooks/static-pod-revision/postconditions.ts';
+import { checkBeforeForcing } from '../../domain/runbooks/static-pod-revision/preflight.ts';
 import { failure } from '../common/failure.ts';
 import { change, unchanged } from '../simulator/kubelet/actions.ts';
 import { observationOf } from '../simulator/observe.ts';
 import type { SimulatedCluster } from '../simulator/state.ts';
 import type { RevisionActivities } from './activities.ts';
-import { requireSafeToForce, revisionOperators } from './force-revision.ts';
+import { notForced } from './force-revision.ts';
 import { unlessStuck } from './verify.ts';
 
 /** Simulated StaticPodRevision activities. The simulated operator finishes its rollout at once. */
 export function simulatedRevision(cluster: SimulatedCluster, clock: () => Date): RevisionActivities {
   return {
-    readRevisionPermissions: async () => known(revisionOperators, 'POST selfsubjectaccessreviews'),
-
     forceNewRevision: async ({ pins }) => {
       const reason = redeploymentReason(pins);
       if (cluster.rollout?.reason === reason)
         return unchanged(`forceRedeploymentReason is already "${reason}"`);
-      requireSafeToForce(observationOf(cluster, clock()), pins);
+      const because = checkBeforeForcing(observationOf(cluster, clock()), pins);
+      // No simulated script outlives its attempt, so every attempt counts as the first.
+      if (because !== undefined) throw notForced(because, 1);
       const { stuckOn, keepsFailing } = cluster.rollout ?? {};
       cluster.rollout = {
         revision: pins.revision + 1,

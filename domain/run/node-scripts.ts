@@ -90,6 +90,7 @@ export const nodeScripts = [
   'join-master.sh',
   'reset-join.sh',
   'fence-master.sh',
+  'force-revision.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];

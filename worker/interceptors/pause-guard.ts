@@ -27,7 +27,6 @@ const allowedWhilePaused: readonly (keyof Activities | 'recheckPlan')[] = [
   'inspectCertificates',
   'inspectRebuild',
   'readEtcdGate',
-  'readRevisionPermissions',
   'readLease',
   'recordCsrs',
   'noteWaitingRequest',

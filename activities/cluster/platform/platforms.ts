@@ -49,7 +49,6 @@ const openshift: PlatformAccess = {
     '30-override-lease.yaml',
     '40-etcd-observe.yaml',
     '41-etcd-recovery.yaml',
-    '42-static-pod-revision.yaml',
   ],
   missingApiGroups: [],
   healthChecksSource: 'GET machinehealthchecks, nodehealthchecks',

@@ -1,8 +1,7 @@
-import { evidenceFrom, existing, factOf, type Reading } from '../../cluster/reading.ts';
+import { evidenceFrom, existing, factOf } from '../../cluster/reading.ts';
 import {
   describeStuck,
   operandName,
-  type OperatorKind,
   revisionFacts,
   type StuckRevision,
   stuckRevisions,
@@ -17,11 +16,6 @@ import { checkRollouts, checkStuckRevision, evidenceOf, mastersWithOperands } fr
 import { refuse, refuseFor } from './refusals.ts';
 import { impactOf, revisionSteps } from './steps.ts';
 
-export interface RevisionDecision extends DecisionInput {
-  /** The operators whose resource cpr may patch. */
-  closer?: Reading<OperatorKind[]>;
-}
-
 /**
  * Decides whether to force a new revision. If several are stuck, each run repairs one. The first failed check
  * determines the refusal:
@@ -32,9 +26,8 @@ export interface RevisionDecision extends DecisionInput {
  * 3. Nothing else restarts pods (`UpgradeInProgress`, `MachineConfigRollOut`, `RollOutInProgress`).
  * 4. The stuck master works otherwise (`MasterCannotInstall`), and the others are in the inventory and healthy
  *    (`OtherMasterUnknown`, `OtherMasterUnhealthy`).
- * 5. cpr may patch the operator's resource (`PowersMissing`).
  */
-export function decideStaticPodRevision(input: RevisionDecision): Decision<RevisionPlan> {
+export function decideStaticPodRevision(input: DecisionInput): Decision<RevisionPlan> {
   const { observation, request } = input;
   const { operators } = observation.platform;
   const { node } = request;
@@ -50,7 +43,7 @@ export function decideStaticPodRevision(input: RevisionDecision): Decision<Revis
   return verdicts.find(({ kind }) => kind === 'proceed') ?? verdicts[0] ?? nothingStuck(input);
 }
 
-function nothingStuck({ observation, request }: RevisionDecision): Refuse {
+function nothingStuck({ observation, request }: DecisionInput): Refuse {
   const rollout = checkRollouts({ observation });
   if (rollout) return refuseFor(rollout);
   const { operators } = observation.platform;
@@ -62,11 +55,11 @@ function nothingStuck({ observation, request }: RevisionDecision): Refuse {
   );
 }
 
-function evaluate(stuck: StuckRevision, input: RevisionDecision): Decision<RevisionPlan> {
+function evaluate(stuck: StuckRevision, input: DecisionInput): Decision<RevisionPlan> {
   const { observation, runId, scripts } = input;
   const failure = checkStuckRevision({ observation, stuck });
-  const refusal = failure ? refuseFor(failure) : checkPermission(stuck.operator.kind, input);
-  if (refusal) return refusal;
+  if (failure) return refuseFor(failure);
+  const masters = mastersWithOperands(observation).map(({ name }) => name);
   const pins: RevisionParameters = {
     ...onPlatform(observation),
     runId,
@@ -74,22 +67,13 @@ function evaluate(stuck: StuckRevision, input: RevisionDecision): Decision<Revis
     operator: stuck.operator.kind,
     revision: stuck.operator.latestAvailableRevision,
     node: stuck.status.nodeName,
-    masters: mastersWithOperands(observation).map(({ name }) => name),
+    // The checks have shown that other masters exist, and that their API servers are healthy.
+    executor: masters.find((name) => name !== stuck.status.nodeName)!,
+    masters,
   };
   // The error and the number of failures change with every retry, so they are evidence and not part of the plan.
   const plan = planRevision(observation.cluster, pins, asSentence(describeStuck(stuck)));
   return propose(plan, evidenceOf({ observation, stuck }));
-}
-
-/** A site that has upgraded cpr has the permission only after it has applied the new role. */
-function checkPermission(kind: OperatorKind, { closer }: RevisionDecision): Refuse | undefined {
-  const object = `${kind}s/cluster`;
-  if (closer?.known && closer.value.includes(kind)) return undefined;
-  const evidence = closer ? [factOf(closer, `permission to patch ${object}`, () => 'denied')] : [];
-  if (!closer?.known)
-    return refuse('EvidenceIncomplete', `could not determine whether cpr may patch ${object}`, evidence);
-  const because = `cpr may not patch ${object}, because its account lacks the role in 42-static-pod-revision.yaml`;
-  return refuse('PowersMissing', because, evidence);
 }
 
 function planRevision(cluster: string, pins: RevisionParameters, because: string): RevisionPlan {

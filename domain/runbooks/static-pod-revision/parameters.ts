@@ -9,6 +9,8 @@ export interface RevisionParameters extends RunParameters {
   revision: number;
   /** The master on which it is stuck. */
   node: string;
+  /** The healthy master whose admin kubeconfig makes the change. */
+  executor: string;
   /** Every master that runs the component, in inventory order. */
   masters: string[];
 }

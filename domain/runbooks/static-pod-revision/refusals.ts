@@ -32,10 +32,6 @@ export const revisionRefusals = {
   RollOutInProgress: {
     nextStep: 'Wait for the operator to finish that rollout, then run `cpr diagnose` again.',
   },
-  PowersMissing: {
-    nextStep:
-      'Ask an administrator to apply deploy/rbac/42-static-pod-revision.yaml, as `cpr setup` does, then try again.',
-  },
 } satisfies Record<string, Refusal>;
 
 export type RevisionPreflightFailure = PreflightFailure<

@@ -17,7 +17,6 @@ export const staticPodRevision = defineRunbook({
   refusals: revisionRefusals,
   healthyRefusal: 'NoRevisionStuck',
   preflight: [checkApiReachable],
-  detailActivity: 'readRevisionPermissions',
   decide: decideStaticPodRevision,
   steps: revisionSteps,
   summary: ({ because, pins }) => {

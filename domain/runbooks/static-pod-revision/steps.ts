@@ -21,7 +21,7 @@ const forceRevision: RevisionStep = {
   id: 'force-revision',
   title: 'Force a new revision',
   text: ({ pins }) => ({
-    sentence: `Force a new revision of ${operandName(pins.operator)}, which the operator installs on one master at a time`,
+    sentence: `Force a new revision of ${operandName(pins.operator)} with the admin kubeconfig of ${pins.executor}; the operator installs it on one master at a time`,
     changes: {
       what: `spec.forceRedeploymentReason of ${pins.operator}s/cluster`,
       from: 'its current value',
@@ -31,9 +31,10 @@ const forceRevision: RevisionStep = {
     pointOfNoReturn: true,
     proof: 'the field has that value',
   }),
+  script: 'force-revision.sh',
   advice: (_plan, errorType) =>
     errorType === 'PreconditionFailed'
-      ? 'No revision was forced. If the reported state is temporary, retry. Otherwise abort, and run `cpr diagnose`.'
+      ? 'This attempt forced no revision. If the reported state is temporary, retry. Otherwise abort, and run `cpr diagnose`.'
       : undefined,
 };
 

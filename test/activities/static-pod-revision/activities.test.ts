@@ -1,28 +1,27 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { MockActivityEnvironment } from '@temporalio/testing';
 import { parseStaticPodOperator } from '../../../activities/cluster/platform/parse-operators.ts';
-import { patched } from '../../../activities/simulator/overrides.ts';
-import {
-  forceNewRevision,
-  readRevisionPermissions,
-} from '../../../activities/static-pod-revision/force-revision.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
+import { createRevisionActivities } from '../../../activities/static-pod-revision/activities.ts';
+import { forceNewRevision } from '../../../activities/static-pod-revision/force-revision.ts';
 import { verifyRollout } from '../../../activities/static-pod-revision/verify.ts';
-import { valueOf } from '../../../domain/cluster/reading.ts';
 import { redeploymentReason } from '../../../domain/diagnosis/revisions.ts';
-import type { JsonPatch } from '../../../domain/overrides/rules.ts';
 import type { RevisionParameters } from '../../../domain/runbooks/static-pod-revision/parameters.ts';
 import { fails } from '../support/failures.ts';
 import { fakeApi, type FakeCall, type FakeResponse, refused } from '../support/fakes/api.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 import { healthyMasters, masters, openshift } from '../support/fakes/openshift.ts';
+import { stubTransport } from '../support/stub-transport.ts';
 
 const path = '/apis/operator.openshift.io/v1/kubeschedulers/cluster';
 const pins: RevisionParameters = {
   runId: 'r1',
-  scripts: {},
+  scripts: { 'force-revision.sh': 'f'.repeat(64) },
   operator: 'kubescheduler',
   revision: 9,
   node: 'master-1',
+  executor: 'master-0',
   masters,
 };
 const input = { cluster: 'fake', pins };
@@ -64,6 +63,8 @@ async function setUp(t: TestContext) {
     },
     pods: { revision: '8', ready: '3/3' },
     interfere: (_call: FakeCall): FakeResponse | undefined => undefined,
+    /** What another writer changes just before each run of the script. */
+    races: [] as object[],
   };
   function pods(node: string): FakeResponse {
     const rows = ['etcd', 'openshift-kube-scheduler'].map((pod) => {
@@ -90,7 +91,6 @@ async function setUp(t: TestContext) {
       return { body: { spec: { renewTime: new Date().toISOString() } } };
     if (call.path !== path)
       return call.path.startsWith('/apis/operator.') ? { body: { spec: {} } } : undefined;
-    if (call.method === 'PATCH') state.object = patched(state.object, call.body as JsonPatch)!;
     return { body: state.object };
   }
   const api = await fakeApi(
@@ -101,8 +101,24 @@ async function setUp(t: TestContext) {
     ...clusterWith('master-0', api.kubeconfig),
     masters: Object.fromEntries(masters.map((name) => [name, { address: '192.0.2.1' }])),
   };
-  const access = { cluster, transport: healthyMasters().transport, signal: new AbortController().signal };
-  return { state, access, patches: () => api.calls.filter(({ method }) => method === 'PATCH') };
+  const healthy = healthyMasters().transport;
+  const scripts: NodeScriptCall[] = [];
+  const write = (change: object) => {
+    const resourceVersion = String(Number(state.object.metadata.resourceVersion) + 1);
+    Object.assign(state.object, change, { metadata: { resourceVersion } });
+  };
+  const transport = stubTransport(async (call) => {
+    if (call.script !== 'force-revision.sh') return await healthy.run(call);
+    scripts.push(call);
+    const race = state.races.shift();
+    if (race) write(race);
+    const [, , version, forceRedeploymentReason] = call.args ?? [];
+    if (version !== state.object.metadata.resourceVersion) return { state: 'outdated', changed: 'no' };
+    write({ spec: { ...state.object.spec, forceRedeploymentReason } });
+    return { state: 'forced', changed: 'yes' };
+  });
+  const access = { cluster, transport, signal: new AbortController().signal };
+  return { state, access, scripts, patches: () => api.calls.filter(({ method }) => method === 'PATCH') };
 }
 
 describe("parsing an operator's failures", () => {
@@ -123,23 +139,35 @@ describe("parsing an operator's failures", () => {
 });
 
 describe('forcing a revision', () => {
-  it('sets only the reason, once, and succeeds again after the rollout has begun', async (t) => {
-    const { state, access, patches } = await setUp(t);
-    assert.equal((await forceNewRevision(access, input)).changed, true);
-    state.object.status.latestAvailableRevision = 10;
-    assert.equal((await forceNewRevision(access, input)).changed, false);
-    assert.deepEqual(state.object.spec, {
-      managementState: 'Managed',
-      forceRedeploymentReason: redeploymentReason(pins),
+  it("runs the approved script on the plan's master, and patches nothing with cpr's own token", async (t) => {
+    const { access, scripts, patches } = await setUp(t);
+    const activities = createRevisionActivities({
+      inventory: () => access.cluster,
+      transportOf: () => access.transport,
     });
-    assert.equal(patches().length, 1);
+    await new MockActivityEnvironment().run(activities.forceNewRevision, input);
+    const args = ['master-0', 'kubescheduler', '1', redeploymentReason(pins)];
+    assert.partialDeepStrictEqual(scripts, [{ node: 'master-0', runId: 'r1', args, approved: pins.scripts }]);
+    assert.deepEqual(patches(), []);
   });
 
-  it('changes nothing if a pod is no longer ready', async (t) => {
-    const { state, access, patches } = await setUp(t);
+  it('sets the reason once, and succeeds again after the rollout has begun', async (t) => {
+    const { state, access, scripts } = await setUp(t);
+    assert.equal((await forceNewRevision(access, input, 1)).changed, true);
+    state.object.status.latestAvailableRevision = 10;
+    assert.equal((await forceNewRevision(access, input, 2)).changed, false);
+    assert.equal(scripts.length, 1);
+  });
+
+  it('changes nothing if a pod is no longer ready, but vouches for that only in the first attempt', async (t) => {
+    const { state, access, scripts } = await setUp(t);
     state.pods.ready = '2/3';
-    await assert.rejects(forceNewRevision(access, input), fails('PreconditionFailed'));
-    assert.deepEqual(patches(), []);
+    for (const attempt of [1, 2])
+      await assert.rejects(forceNewRevision(access, input, attempt), {
+        type: 'PreconditionFailed',
+        details: [{ unbegun: attempt === 1 }],
+      });
+    assert.deepEqual(scripts, []);
   });
 
   for (const [name, change] of Object.entries({
@@ -147,22 +175,38 @@ describe('forcing a revision', () => {
     'has installed the revision': { status: statusWith(9, 9) },
     'is Unmanaged': { spec: { managementState: 'Unmanaged' } },
     'has another reason': { spec: { managementState: 'Managed', forceRedeploymentReason: 'recovery-1' } },
-  }))
+  })) {
     it(`changes nothing if the operator ${name} just after the observation`, async (t) => {
-      const { state, access, patches } = await setUp(t);
+      const { state, access, scripts } = await setUp(t);
       let reads = 0;
       state.interfere = (call) =>
         void (call.path === path && ++reads === 2 && Object.assign(state.object, change));
-      await assert.rejects(forceNewRevision(access, input), fails('PreconditionFailed'));
-      assert.deepEqual([reads, patches()], [2, []]);
+      await assert.rejects(forceNewRevision(access, input, 1), fails('PreconditionFailed'));
+      assert.deepEqual([reads, scripts], [2, []]);
     });
 
-  it('is permitted for each operator separately', async (t) => {
-    const { state, access } = await setUp(t);
-    state.interfere = ({ body }) => ({
-      body: { status: { allowed: JSON.stringify(body ?? '').includes('kubeschedulers') } },
+    it(`does not try again if the operator ${name} when the script starts`, async (t) => {
+      const { state, access, scripts } = await setUp(t);
+      state.races = [change];
+      await assert.rejects(forceNewRevision(access, input, 1), fails('PreconditionFailed'));
+      assert.equal(scripts.length, 1);
     });
-    assert.deepEqual(valueOf(await readRevisionPermissions(access)), ['kubescheduler']);
+  }
+
+  it('tries again with the new version after a harmless change', async (t) => {
+    const { state, access, scripts } = await setUp(t);
+    state.races = [{}];
+    assert.equal((await forceNewRevision(access, input, 1)).changed, true);
+    assert.deepEqual(
+      scripts.map(({ args }) => args?.[2]),
+      ['1', '2'],
+    );
+  });
+
+  it('leaves it to the next attempt if the object keeps changing', async (t) => {
+    const { state, access } = await setUp(t);
+    state.races = Array.from({ length: 20 }, () => ({}));
+    await assert.rejects(forceNewRevision(access, input, 1), fails('ApiUnreachable', /too many conflicts/));
   });
 });
 

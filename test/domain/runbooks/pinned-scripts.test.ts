@@ -19,6 +19,7 @@ const sources = {
   KubeletRestart: 'kubelet-restart/restart.ts',
   NodeCertificates: 'node-certificates/*.ts',
   ControlPlaneCertificates: 'control-plane-certificates/*.ts',
+  StaticPodRevision: 'static-pod-revision/*.ts',
 };
 
 for (const [name, pattern] of Object.entries(sources))

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { failure } from '../../../activities/common/failure.ts';
+import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import { practiceFaults } from '../../../activities/simulator/faults.ts';
-import { known } from '../../../domain/cluster/reading.ts';
 import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
 import { abort, approve, retry } from '../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../support/approvals/health-checks.ts';
@@ -10,13 +11,13 @@ import { untilApprovalRequest, untilBlocked, untilFinished } from '../support/re
 import { serveClusters } from '../support/served-clusters.ts';
 
 function stuck(name: string) {
-  const cluster = healthyEtcd(name);
+  const cluster = { ...healthyEtcd(name), scripts: scriptHashes() };
   practiceFaults['installer-stuck'].inject(cluster, 'master-1');
   return cluster;
 }
 
 describe('StaticPodRevision', { concurrency: 4, timeout: 300_000 }, () => {
-  const recoveries = serveClusters(['stuck', 'corrected', 'lasting', 'no-role', 'second-fault']);
+  const recoveries = serveClusters(['stuck', 'corrected', 'lasting', 'lost-result', 'second-fault']);
 
   /** Returns a run that is blocked because its own revision is stuck too. */
   async function forcedInVain(name: string) {
@@ -66,11 +67,19 @@ describe('StaticPodRevision', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual([outcome.reason, cluster.effects], ['RevisionAlreadyForced', ['force revision']]);
   });
 
-  it('is not proposed without its role, and the health check still reports the finding', async () => {
-    recoveries.host(stuck('no-role')).intercept('readRevisionPermissions', async () => known([], ''));
-    const found = await checkHealth(recoveries, 'no-role');
-    assert.deepEqual([codesOf(found), found.recovery], [['RevisionStuck'], undefined]);
-    assert.match(found.notProposed ?? '', /42-static-pod-revision\.yaml/);
+  it("forces only one revision if the script's result is lost", async () => {
+    const cluster = stuck('lost-result');
+    const losses = [failure('OutcomeUnknown', 'the script sent no result')];
+    recoveries.host(cluster).intercept('forceNewRevision', async (perform) => {
+      const result = await perform();
+      const loss = losses.pop();
+      if (loss) throw loss;
+      return result;
+    });
+    const recovery = await recoveries.start(cluster, {}, 'StaticPodRevision');
+    await approve(recovery);
+    const { outcome } = await untilFinished(recovery);
+    assert.deepEqual([outcome.status, cluster.effects, losses], ['healed', ['force revision'], []]);
   });
 
   it('changes nothing if another master fails immediately before the change', async () => {

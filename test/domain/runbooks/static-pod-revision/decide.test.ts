@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { operandOn, redeploymentReason } from '../../../../domain/diagnosis/revisions.ts';
 import { decideRunbook } from '../../../../domain/run/decide.ts';
-import type { RevisionDecision } from '../../../../domain/runbooks/static-pod-revision/decide.ts';
+import { defaultPolicy } from '../../../../domain/run/policy/policy.ts';
+import type { DecisionInput } from '../../../../domain/run/runbook.ts';
 import { checkBeforeForcing } from '../../../../domain/runbooks/static-pod-revision/preflight.ts';
 import { staticPodRevision } from '../../../../domain/runbooks/static-pod-revision/runbook.ts';
 import { digestOf } from '../../../../lib/digest.ts';
@@ -25,10 +26,12 @@ import {
   stuckCluster,
 } from '../../../support/revisions.ts';
 
-function decide(change?: StuckChange, more: Partial<RevisionDecision> = {}) {
-  const input: RevisionDecision = {
+const script = { name: 'force-revision.sh', sha256: 'f'.repeat(64) };
+
+function decide(change?: StuckChange, more: Partial<DecisionInput> = {}) {
+  const input: DecisionInput = {
     ...decisionOn(stuckCluster(change).observation),
-    closer: known(['kubeapiserver', 'kubescheduler'], ''),
+    scripts: { [script.name]: script.sha256 },
     ...more,
   };
   return decideRunbook(staticPodRevision, input, digestOf);
@@ -69,6 +72,24 @@ describe('the plan of StaticPodRevision', () => {
         ['verify', 'reversible', undefined],
       ],
     );
+  });
+
+  it('pins the script that makes the change', () => {
+    const { steps, pins } = proposal().plan;
+    assert.deepEqual([steps[0]?.script, pins.scripts], [script, { [script.name]: script.sha256 }]);
+  });
+
+  it('makes the change on the first master that is not stuck', () => {
+    const onFirst = proposal(({ operator, status }) => {
+      operator.nodeStatuses[0]!.nodeName = 'master-1';
+      status.nodeName = 'master-0';
+    });
+    assert.deepEqual([proposal().plan.pins.executor, onFirst.plan.pins.executor], ['master-0', 'master-1']);
+    assert.match(onFirst.plan.steps[0]!.sentence, /admin kubeconfig of master-1/);
+  });
+
+  it('is the same for a cluster that is reached through pods', () => {
+    assert.deepEqual(decide(undefined, { policy: { ...defaultPolicy, usesPods: true } }), proposal());
   });
 
   it('keeps its digest while the installer is retried', () => {
@@ -188,6 +209,11 @@ describe('StaticPodRevision refuses, and its recheck objects', () => {
     ],
     [
       'OtherMasterUnhealthy',
+      'if the API server that would receive the patch is down',
+      ({ observation }) => (masterOf(observation, 'master-0').apiServer = down),
+    ],
+    [
+      'OtherMasterUnhealthy',
       'if another etcd is down',
       ({ observation }) => (masterOf(observation, 'master-0').etcd = down),
     ],
@@ -224,11 +250,10 @@ describe('StaticPodRevision refuses, and its recheck objects', () => {
 });
 
 for (const [reason, more] of [
-  ['PowersMissing', { closer: known([], '') }],
-  ['EvidenceIncomplete', { closer: forbidden }],
+  ['EvidenceIncomplete', { scripts: {} }],
   ['NoRevisionStuck', named('master-0')],
   ['UnknownNode', named('worker-0')],
-] satisfies [string, Partial<RevisionDecision>][])
+] satisfies [string, Partial<DecisionInput>][])
   it(`StaticPodRevision refuses a request with ${reason}`, () => {
     assert.partialDeepStrictEqual(decide(undefined, more), { kind: 'refuse', reason });
   });
