@@ -88,7 +88,11 @@ function causeOf(
       },
     };
   }
-  const errors = own.find((cause) => cause.errors)?.errors;
+  // Without a manifest, there is no pod, and its errors are from before the fault.
+  const hasNoPod = blame.blamed.every(
+    ({ reference, sha256 }) => reference === 'revision' && sha256 === 'missing',
+  );
+  const errors = hasNoPod ? undefined : own.find((cause) => cause.errors)?.errors;
   const finding: Finding = {
     code: 'ConfigurationDiffers',
     severity: own.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',

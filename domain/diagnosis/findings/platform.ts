@@ -14,11 +14,20 @@ export const platformFindings = {
         if (degraded === undefined) return [];
         const source = platform.pools?.source ?? '';
         const evidence = [{ fact: `MachineConfigPool ${name}: ${degraded}`, source }];
-        const drifted = name === 'master' ? masters.flatMap((master) => driftOn(master, degraded, evidence) ?? []) : [];
+        const drifted =
+          name === 'master' ? masters.flatMap((master) => driftOn(master, degraded, evidence) ?? []) : [];
         if (drifted.length > 0) return drifted;
         const headline = `the machine config rollout in pool ${name} is stuck`;
         const advice = onDiskState.test(degraded) && { fix: driftAdvice };
-        return [{ severity: 'warning', headline, sentence: `the pool ${name} reports: ${degraded}`, evidence, ...advice }];
+        return [
+          {
+            severity: 'warning',
+            headline,
+            sentence: `the pool ${name} reports: ${degraded}`,
+            evidence,
+            ...advice,
+          },
+        ];
       }),
   },
 

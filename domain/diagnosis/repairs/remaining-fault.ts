@@ -2,13 +2,13 @@ import type { ProgramFault } from '../../cluster/host/configuration.ts';
 import { components, isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
+import { platformOf } from '../../platform/index.ts';
 import { isFixedBy } from '../causes/causes.ts';
 import type { Finding } from '../finding.ts';
 import { mainContainerOf, respondsLocally, secondsSince } from '../programs.ts';
 import { causesIn } from './causes.ts';
 import { isStoppedUnit } from './corrections.ts';
 import { faultsIn } from './faults.ts';
-import { platformOf } from '../../platform/index.ts';
 
 /** A program that has run for this long has accepted its configuration, because it would otherwise have exited. */
 const STARTED_SECONDS = 10;
@@ -43,7 +43,6 @@ export function findRemainingFault(
   if (seconds >= SETTLED_SECONDS * platformOf(observation).startupFactor) return causes[0];
   return seconds >= STARTED_SECONDS ? causes.find(hasKnownReason) : undefined;
 }
-
 
 function hasKnownReason({ misconfiguration, differences }: Finding): boolean {
   return misconfiguration !== undefined || differences?.isCertain === true;

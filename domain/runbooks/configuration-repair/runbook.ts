@@ -2,7 +2,13 @@ import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkUnitsCanStart } from '../../run/preflight/masters.ts';
 import { commonRefusals } from '../../run/refusals.ts';
-import { checkChanges, commonPreflight, describeProblem, masterWorks, verifyControlPlane } from '../../run/scripted/configuration.ts';
+import {
+  checkChanges,
+  commonPreflight,
+  describeProblem,
+  masterWorks,
+  verifyControlPlane,
+} from '../../run/scripted/configuration.ts';
 import { type Condition, scriptStep, verifyStep } from '../../run/scripted/definition.ts';
 import { listOf, sentenceCase } from '../../text.ts';
 import { faultsOn } from './corrections/correction.ts';
@@ -66,7 +72,13 @@ export const configurationRepair = defineRunbook({
     ),
     { ...verifyControlPlane(faultsOn), when: (master, observation) => !isWiping(master, observation) },
     // Pulling the images takes much longer than a restart, and a pod that is still missing is no other fault.
-    verifyStep({ id: 'pulled', title: 'Wait for the pods to start', timeoutSeconds: 1200, until: masterWorks, when: isWiping }),
+    verifyStep({
+      id: 'pulled',
+      title: 'Wait for the pods to start',
+      timeoutSeconds: 1200,
+      until: masterWorks,
+      when: isWiping,
+    }),
     {
       ...checkChanges,
       when: (master, observation) => !isFreeingSpace(master) && !isWiping(master, observation),

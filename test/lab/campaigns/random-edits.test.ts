@@ -11,12 +11,16 @@ import {
   untilWorking,
 } from '../faults/random-edits.ts';
 import { openRescueLab } from '../support/rescue/rescue-lab.ts';
+import { labs } from '../support/use-lab.ts';
 
 // docs/testing.md explains the variables.
 const seeds = (process.env['CPR_TEST_SEEDS'] ?? '505 507 516 520 521 525').trim().split(/\s+/).map(Number);
 const masters = process.env['CPR_TEST_MASTERS'] === '3' ? 3 : 1;
 
-const { lab, host, admin } = await openRescueLab({ platform: 'kubeadm', masters });
+const isOpenShift = process.env['CPR_TEST_PLATFORM'] === 'openshift';
+const { lab, host, admin } = await openRescueLab(
+  isOpenShift ? { ...labs.openshift, masters } : { platform: 'kubeadm', masters },
+);
 const node = lab.masters.at(-1)!;
 const ada = await admin();
 const rescue = (flags: string) => ada.sh(`cpr rescue ${host(node)} ${flags}`);
@@ -39,7 +43,8 @@ async function heal(): Promise<void> {
 
 for (const [index, seed] of seeds.entries())
   test(`the mistake of seed ${seed} is harmless, or is named and repaired`, async (t) => {
-    if (index === Math.floor((seeds.length * 2) / 3)) await makeDeliberateEdits(lab, node);
+    // On OpenShift, every manual edit is drift.
+    if (!isOpenShift && index === Math.floor((seeds.length * 2) / 3)) await makeDeliberateEdits(lab, node);
     const mistake = drawMistake(await filesOf(lab, node), seed);
     t.diagnostic(mistake.description);
     let works = false;

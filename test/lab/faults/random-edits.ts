@@ -64,7 +64,8 @@ export async function makeDeliberateEdits(lab: Lab, node: string): Promise<void>
 }
 
 export async function deliberateEditsOn(lab: Lab, node: string): Promise<string[]> {
-  const found = [];
+  const found: string[] = [];
+  if (lab.platform !== 'kubeadm') return found;
   for (const [path, , text] of deliberateEdits)
     if ((await lab.sh(node, ['grep', '-qF', '-e', text, path])).code === 0) found.push(text);
   return found;
@@ -85,13 +86,14 @@ async function checkWorking(lab: Lab, node: string, since: Date): Promise<void> 
       renewed.some(({ metadata }) => metadata.name === name),
       `the Lease of ${name} is stale`,
     );
-  const pods = await lab.api.get<
-    Listed<{ status: { containerStatuses?: { ready: boolean; containerID?: string }[] } }>
-  >('/api/v1/namespaces/kube-system/pods');
+  const pods =
+    await lab.api.get<Listed<{ status: { containerStatuses?: { ready: boolean; containerID?: string }[] } }>>(
+      '/api/v1/pods',
+    );
   const ready = pods.items.flatMap(({ status }) => status.containerStatuses ?? []).filter((one) => one.ready);
   const running = await lab.containers(node);
   for (const name of ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler']) {
-    const { id } = running.find(({ pod }) => pod === `${name}-${node}`) ?? {};
+    const { id } = running.find((one) => one.name === name && one.pod.endsWith(`${name}-${node}`)) ?? {};
     assert.ok(id && ready.some(({ containerID }) => containerID?.includes(id)), `${name} is not ready`);
   }
   assert.ok((await notReady(lab.api, [node])) === true, 'the Node is not Ready');

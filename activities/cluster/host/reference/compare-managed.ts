@@ -199,5 +199,8 @@ function linesBetween(text: string | undefined, reference: string | undefined, i
     ? linesOf(reference ?? '').filter((line) => !/\bvalue:|Environment=|pass|token|secret=/i.test(line))
     : [];
   const show = (lines: string[]) => firstLines(lines, (line) => redactAgainst(line, publicLines));
-  return { found: show(edits.flatMap((edit) => edit.found)), expected: show(edits.flatMap((edit) => edit.expected)) };
+  return {
+    found: show(edits.flatMap((edit) => edit.found)),
+    expected: show(edits.flatMap((edit) => edit.expected)),
+  };
 }
