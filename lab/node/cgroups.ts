@@ -60,9 +60,19 @@ export function makeCgroups(list: readonly Hierarchy[], ...path: readonly string
       if (version === 'v2') delegateControllers(parent);
       mkdirSync(group, { recursive: true });
       if (options.split(',').includes('cpuset')) inheritCpuset(parent, group);
+      if (parent === mountPoint) raiseWeight(group);
       parent = group;
     }
   }
+}
+
+/**
+ * By default, the whole lab would get as much CPU as one busy process beside it. Its health checks would then time out
+ * whenever tests run, and the retries would keep it down.
+ */
+function raiseWeight(group: string): void {
+  for (const [file, weight] of Object.entries({ 'cpu.shares': 8 * 1024, 'cpu.weight': 8 * 100 }))
+    if (existsSync(join(group, file))) writeFileSync(join(group, file), String(weight));
 }
 
 /** The kubelet does not start without these. */

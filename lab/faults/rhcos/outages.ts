@@ -56,7 +56,7 @@ const outages: Outage[] = [
     inject: `ip address replace ${OTHER_ADDRESS}/24 dev eth0; echo NODEIP_HINT=${OTHER_ADDRESS} >${NODE_IP_HINT}`,
     revert: `ip address del ${OTHER_ADDRESS}/24 dev eth0 || :; rm -f ${NODE_IP_HINT}`,
     apply: reboot,
-    until: `grep -qs 'Expected .* ${OTHER_ADDRESS}' /var/log/pods/*etcd*/*/*.log`,
+    until: `grep -qis 'expected .* ${OTHER_ADDRESS}' /var/log/pods/*etcd*/*/*.log`,
   },
   {
     name: 'ovs-configuration-failed',
