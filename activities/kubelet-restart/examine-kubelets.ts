@@ -8,6 +8,7 @@ import type {
 } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { parseNode } from '../cluster/control-plane/parse/objects.ts';
 import { readingOf } from '../cluster/control-plane/readings.ts';
+import { parseBlocker } from '../cluster/kubelet/parse/blocker.ts';
 import { parseClientCertificate, parseUnit } from '../cluster/kubelet/parse/kubelet.ts';
 import { faultNames } from '../cluster/kubelet/parse/log.ts';
 import { runScript } from '../cluster/kubelet/run-script.ts';
@@ -131,6 +132,7 @@ export function parseExamined(values: Values, node: string): InspectedKubelet {
       freeBytes: count(requireValue(values, 'disk.free'), 'disk.free'),
       writable: requireValue(values, 'disk.writable') === 'yes',
     },
+    ...parseBlocker(values),
     traces: linesOf(requireValue(values, 'traces'))
       .slice(0, 20)
       .map((line) => redact(line, 300)),

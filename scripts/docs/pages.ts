@@ -148,8 +148,12 @@ function labPages(): Page[] {
   const others = faultsOf({ platform: 'kubeadm', masters: MASTERS }).filter(
     (fault) => !single.includes(fault),
   );
+  const common = faultsOf({ platform: 'main', masters: MASTERS });
+  const onCrio = faultsOf({ platform: 'main', masters: MASTERS, runtime: 'cri-o' }).filter(
+    (fault) => !common.includes(fault),
+  );
   return [
-    { file: 'lab.md', regions: { faults: faultsRegion(faultsOf({ platform: 'main', masters: MASTERS })) } },
+    { file: 'lab.md', regions: { faults: faultsRegion(common), 'faults with CRI-O': faultsRegion(onCrio) } },
     {
       file: 'lab-kubeadm.md',
       regions: { faults: faultsRegion(single), 'three masters': faultsRegion(others) },

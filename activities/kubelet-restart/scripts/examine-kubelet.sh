@@ -1,6 +1,6 @@
 # examine-kubelet.sh NODE [HANG]: checks why the kubelet is unresponsive or cannot reach the API. HANG is the `hang`
 # that the previous call reported. Read-only, takes no lock.
-# uses: kubelet-credentials kubelet-stalled
+# uses: kubelet-credentials kubelet-stalled unit-dependencies
 
 NODE=$1
 cpr::expect_node "$NODE"
@@ -72,4 +72,5 @@ kubelet::report_certificate
 at=${EPOCHREALTIME:-$(date +%s.%6N)}
 printf -v now '%(%FT%T)T' "${at%.*}"
 cpr::report nodeTime "$now.${at:(-6):3}Z"
+dependencies::report kubelet.service || [ -z "$stopped" ] || dependencies::report "$RUNTIME_UNIT.service" || :
 cpr::finish ok

@@ -1,9 +1,10 @@
 import { healthFact } from '../../cluster/health-fact.ts';
 import { blockerErrors, describeBlocker } from '../../cluster/kubelet/blocker.ts';
 import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
+import type { BlockingUnit } from '../../cluster/kubelet/evidence.ts';
 import { matchingCsrs } from '../../cluster/kubelet/kubelet-csrs.ts';
 import type { ClientCsr, MasterObservation, Observation } from '../../cluster/observation.ts';
-import { type Evidence, evidenceFrom, factOf, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, evidenceFrom, factOf, type Reading, valueOf } from '../../cluster/reading.ts';
 import { hasExternalEtcd, isSingleNode, quorumOf } from '../../cluster/topology.ts';
 import type { PriorFaults } from '../prior-faults.ts';
 import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
@@ -257,7 +258,11 @@ export function checkEtcdData({ target: { kubelet, name } }: Pick<Situation, 'ta
 }
 
 /** A restart would wait for the same unit, or run a failed one again, which may reconfigure the network. */
-export function checkUnitsCanStart({ target: { kubelet, name } }: Pick<Situation, 'target'>): CheckResult {
+export function checkUnitsCanStart({
+  target: { kubelet, name },
+}: {
+  target: { name: string; kubelet: Reading<{ blocker?: BlockingUnit }> };
+}): CheckResult {
   const blocker = valueOf(kubelet)?.blocker;
   if (!blocker) return undefined;
   const because = describeBlocker(name, blocker);

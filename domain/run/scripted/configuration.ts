@@ -186,3 +186,11 @@ export const checkChanges = scriptStep({
   changes: () => [],
   rollback: 'not needed',
 });
+
+/** Starting the kubelet also starts the unit that blocks it. */
+export function rerunUnits({ kubelet }: MasterObservation): string[] {
+  const name = valueOf(kubelet)?.blocker?.name;
+  if (name === undefined) return [];
+  const effect = name === 'ovs-configuration.service' ? ", which reconfigures the node's network" : '';
+  return [`Runs ${name} again${effect}.`];
+}

@@ -2,6 +2,7 @@ import { components } from '../../cluster/host/programs.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { bytesIn, filesToDelete } from '../../diagnosis/disks.ts';
 import { respondsLocally } from '../../diagnosis/programs.ts';
+import { rerunUnits } from '../../run/scripted/configuration.ts';
 import { type ScriptedSummary, scriptStep } from '../../run/scripted/definition.ts';
 import { listOf, sizeOf } from '../../text.ts';
 
@@ -38,7 +39,11 @@ export const freeSpace = scriptStep({
 export function summaryOfDeletion(masters: MasterObservation[]): ScriptedSummary {
   const nodes = listOf(masters.map(({ name }) => name));
   const files = masters.flatMap(filesToDelete);
-  const restart = masters.some(needsRestart) ? ' Restarts the kubelet.' : '';
+  const restarted = masters.filter(needsRestart);
+  const restart =
+    restarted.length > 0
+      ? [' Restarts the kubelet.', ...new Set(restarted.flatMap(rerunUnits))].join(' ')
+      : '';
   const images = files.some(({ path }) => path.startsWith('sha256:'))
     ? ', and the images that have no name,'
     : '';

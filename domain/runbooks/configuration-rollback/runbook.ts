@@ -1,7 +1,6 @@
 import type { FileChange } from '../../cluster/host/changes.ts';
 import type { Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { valueOf } from '../../cluster/reading.ts';
 import { programNames } from '../../diagnosis/programs.ts';
 import { suspectFiles } from '../../diagnosis/repairs/rollback.ts';
 import { defineRunbook } from '../../run/define-runbook.ts';
@@ -11,6 +10,7 @@ import {
   commonPreflight,
   describeProblem,
   faultsFor,
+  rerunUnits,
   restartedFor,
   verifyControlPlane,
 } from '../../run/scripted/configuration.ts';
@@ -80,13 +80,6 @@ export const configurationRollback = defineRunbook({
     checkChanges,
   ],
 });
-
-function rerunUnits({ kubelet }: MasterObservation): string[] {
-  const name = valueOf(kubelet)?.blocker?.name;
-  if (name === undefined) return [];
-  const effect = name === 'ovs-configuration.service' ? ", which reconfigures the node's network" : '';
-  return [`Runs ${name} again${effect}.`];
-}
 
 function filesOn(master: MasterObservation, observation: Observation): FileChange[] {
   return [...new Set(faultsOn(master, observation).flatMap((fault) => suspectFiles(master, fault)))];

@@ -94,7 +94,8 @@ function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decis
   );
   if (seen.certificateFault !== undefined) priorFaults.cannotReport = true;
   const found: StalledNode = { node, seen, stall, priorFaults };
-  const failure = checkNode(found) ?? (isMaster ? checkMaster(found, input) : undefined);
+  const failure =
+    checkNode(found) ?? (isMaster ? checkMaster(found, input) : checkUnitsCanStart({ target: node }));
   if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
     return wait('ApiServerStarting', failure.because, failure.evidence);
   if (failure) return refuseFor(failure);

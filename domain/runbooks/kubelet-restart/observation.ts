@@ -1,4 +1,4 @@
-import type { ApiFaults, KubeletUnit } from '../../cluster/kubelet/evidence.ts';
+import type { ApiFaults, BlockingUnit, KubeletUnit } from '../../cluster/kubelet/evidence.ts';
 import { type Evidence, evidenceFrom, type Reading, type Unknown } from '../../cluster/reading.ts';
 import { sizeOf } from '../../text.ts';
 
@@ -44,6 +44,7 @@ export interface InspectedKubelet {
   api:
     | { accepted: 'yes' | 'rejected'; detail?: string }
     | { accepted: 'unknown'; fault?: keyof ApiFaults; detail: string };
+  blocker?: BlockingUnit;
   /** The fault in the client certificate file, if any. */
   certificateFault?: string;
   /** The fullest of the file systems that the kubelet writes to. */

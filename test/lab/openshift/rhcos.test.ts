@@ -37,7 +37,10 @@ test('drift is restored, unless the pool is paused', async (t) => {
   await pause(false);
   const terminal = ada.start(`cpr rescue ${host()}`);
   await approve(terminal, 'ConfigurationRollback');
-  await sh(node, `timeout 120 sh -c 'while grep -q transports /etc/containers/policy.json; do sleep 1; done'`);
+  await sh(
+    node,
+    `timeout 120 sh -c 'while grep -q transports /etc/containers/policy.json; do sleep 1; done'`,
+  );
   // The daemon would now clear its report.
   await heal('machine-config-drift');
   await outages.expectRescued(t, ada, terminal);

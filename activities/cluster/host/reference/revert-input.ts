@@ -1,10 +1,12 @@
+import type { Observation } from '../../../../domain/cluster/observation.ts';
+import { withOperatorState } from '../../../../domain/diagnosis/differences/operator-state.ts';
 import { hasOwnFiles, onPlatform } from '../../../../domain/platform/index.ts';
 import { failure } from '../../../common/failure.ts';
 import type { ClusterAccess } from '../../../connections/api/cluster-api.ts';
 import { observeControlPlane } from '../../control-plane/observe-control-plane.ts';
 import { writing } from './compare-file.ts';
 import { type ComparedMaster, compareMaster } from './compare-master.ts';
-import { type Role, roleOf } from './compare-masters.ts';
+import { roleOf } from './compare-masters.ts';
 import { applyEdits } from './edits.ts';
 
 /**
@@ -12,19 +14,30 @@ import { applyEdits } from './edits.ts';
  * `files`: the script's arguments after the programs.
  */
 export async function revertInput(access: ClusterAccess, node: string, files: string[]): Promise<string> {
-  const { transport, signal } = access;
-  return inputFor(await compareMaster({ transport, signal, ...(await currentRoleOf(access, node)) }), files);
+  const { cluster, transport, signal } = access;
+  const master = { name: node, address: cluster.masters[node]!.address };
+  // A single kubeadm master has no other to compare with, and an observation would only prolong the outage.
+  if (Object.keys(cluster.masters).length === 1 && hasOwnFiles(cluster)) {
+    const role = { master, healthy: undefined, hasOtherMasters: false, ...onPlatform(cluster) };
+    return inputFor(await compareMaster({ transport, signal, ...role }), files);
+  }
+  const observation = await observeControlPlane(cluster, transport, signal, { withHosts: true });
+  const compared = await compareMaster({ transport, signal, ...roleOf(master, observation) });
+  if (!hasOwnFiles(cluster)) requireStillRestorable(compared, node, observation, files);
+  return inputFor(compared, files);
 }
 
-/**
- * Finds a healthy master to compare with. A kubeadm cluster with one master is not observed, because there is no other, and the
- * observation would prolong the outage.
- */
-async function currentRoleOf({ cluster, transport, signal }: ClusterAccess, node: string): Promise<Role> {
-  const master = { name: node, address: cluster.masters[node]!.address };
-  if (Object.keys(cluster.masters).length === 1 && hasOwnFiles(cluster))
-    return { master, healthy: undefined, hasOtherMasters: false, ...onPlatform(cluster) };
-  return roleOf(master, await observeControlPlane(cluster, transport, signal, { withHosts: true }));
+/** An operator may have begun an update since the approval. */
+function requireStillRestorable(
+  { differences }: ComparedMaster,
+  node: string,
+  observation: Observation,
+  files: string[],
+): void {
+  const master = observation.masters.find(({ name }) => name === node)!;
+  const { items } = withOperatorState(differences, master, observation);
+  const withdrawn = items.find(({ path, correction }) => files.includes(path) && correction === undefined);
+  if (withdrawn) throw failure('PreconditionFailed', `not restoring ${withdrawn.path}: ${withdrawn.advice}`);
 }
 
 export function inputFor({ comparisons, config }: ComparedMaster, files: string[]): string {

@@ -24,7 +24,10 @@ report_file() {
         cpr::report "$KEY.referenceHash" "$(file::sha256 "$3")"
     fi
     # Secret files are not readable by others. Manifests are not either, but only name their secrets.
-    [[ ${MANAGED_MODES[$2]:-644} == *[4-7] ]] || return 0
+    case $1 in
+    managed) [[ ${MANAGED_MODES[$2]} == *[4-7] ]] || return 0 ;;
+    added) [[ ${state% *} == *[4-7] ]] || return 0 ;;
+    esac
     ! grep -qsE 'PRIVATE KEY|client-key-data|"auths"' -- "$file" ${3:+"$3"} || return 0
     for one in "text $file" ${3:+"reference $3"}; do
         if [ -f "${one#* }" ]; then
