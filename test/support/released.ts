@@ -44,4 +44,4 @@ export function releasedHashes(release: string): Record<string, string> {
 }
 
 /** The workflow types that no release has yet. */
-export const unreleasedTypes = new Set<string>();
+export const unreleasedTypes = new Set(['StaticPodRevision']);

@@ -60,7 +60,7 @@ test('no finding on kubeadm sends the user to a command or namespace of OpenShif
 });
 
 /** These need an operator or an object that only OpenShift has. */
-const onlyOnOpenShift = new Set(['BootstrapSecretMissing', 'RollOutInProgress']);
+const onlyOnOpenShift = new Set(['BootstrapSecretMissing', 'RollOutInProgress', 'MachineSetUpdating']);
 
 test('no refusal that kubeadm can cause does either', () => {
   const all = [platformRefusals, ...runbooks.map(({ refusals }) => refusals)].flatMap((table) =>

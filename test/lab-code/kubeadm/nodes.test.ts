@@ -13,8 +13,9 @@ const settings = labSettings({ XDG_CACHE_HOME: home });
 before(() => makeSshFiles(settings));
 after(() => rmSync(home, { recursive: true }));
 
-test('a single master has no load balancer, and a lab that recorded no size has three masters', () => {
-  assert.deepEqual(nodesOf({ masters: 1 } as LabState), ['master-0']);
+test('a single kubeadm master has no load balancer, and a lab that recorded no size has three masters', () => {
+  assert.deepEqual(nodesOf({ platform: 'kubeadm', masters: 1 } as LabState), ['master-0']);
+  assert.deepEqual(nodesOf({ platform: 'main', masters: 1 } as LabState), ['master-0', 'infra']);
   assert.deepEqual(nodesOf({} as LabState), ['master-0', 'master-1', 'master-2', 'infra']);
 });
 

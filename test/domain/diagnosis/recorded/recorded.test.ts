@@ -13,9 +13,6 @@ const [recordings, expected] = [readRecordings(), readExpected()];
 /** These refusals ask for something that only a person has or knows, and the run then goes ahead. */
 const questions = new Set(['MastersSilent', 'DataMayBeSetBack', 'NothingToRestore']);
 
-/** A known defect: the diagnosis recommends NodeCertificates for the CSR of a Node that does not exist, which it never approves. */
-const knownRefusals: Record<string, string> = { 'openshift/worker-request-pending': 'NothingAwaited' };
-
 it('every recording has an expected result', () => {
   assert.notEqual(recordings.size, 0);
   assert.deepEqual(new Set(recordings.keys()), new Set(Object.keys(expected)));
@@ -54,8 +51,6 @@ for (const [name, { diagnosis, decisions }] of recordings)
         const input = decisions[runbook.name];
         assert.ok(input, `record it again: npm run record ${name}`);
         const verdict = decideRunbook(runbook, input as never, () => '');
-        if (name in knownRefusals)
-          return assert.partialDeepStrictEqual(verdict, { reason: knownRefusals[name] });
         if (verdict.kind !== 'refuse') return;
         assert.ok(questions.has(verdict.reason), `${verdict.reason}: ${verdict.because}`);
         assert.doesNotMatch(verdict.handOver, /cpr diagnose/, 'the two commands refer to each other');
