@@ -28,6 +28,11 @@ export function fakeCommand(on: FakeNode, name: string, shell: string): void {
   chmodSync(join(on.root, 'bin', name), 0o755);
 }
 
+/** The commands that have changed the node. */
+export function changesOn(on: FakeNode): string[] {
+  return on.calls().filter((call) => !call.startsWith('logger '));
+}
+
 function stateOf(on: FakeNode) {
   const files = ['etc', 'var/lib/kubelet']
     .flatMap((directory) => readdirSync(join(on.root, directory), { recursive: true, withFileTypes: true }))

@@ -13,6 +13,7 @@ import { nodeFaults, throughMaster } from '../../support/faults/nodes.ts';
 import { permissionFaults } from '../../support/faults/permissions.ts';
 import { platformFaults } from '../../support/faults/platform.ts';
 import { podFaults } from '../../support/faults/pods.ts';
+import { rhcosFaults } from '../../support/faults/rhcos.ts';
 import { addOverride, setOverrideReading } from '../../support/leftovers.ts';
 import {
   apiUnreachable,
@@ -86,6 +87,7 @@ const faults = [
   ...podFaults,
   ...permissionFaults,
   ...installationFaults,
+  ...rhcosFaults,
 ];
 
 for (const [name, expected, change, text] of faults) {
@@ -99,14 +101,14 @@ for (const [name, expected, change, text] of faults) {
       const { evidence, sentence } = finding;
       assert.ok(headlineOf(finding).length <= 60, headlineOf(finding));
       assert.ok(evidence.length > 0 && evidence.every(({ fact }) => fact !== ''));
-      assert.match(sentence, /^([A-Z\d]|master-|etcd ).*\.$/);
+      assert.match(sentence, /^([A-Z\d]|master-|etcd |\w+\.service ).*\.$/);
     }
   });
 }
 
-/** Covered in etcd.test.ts, outages.test.ts, backups.test.ts and test/client/must-gather/incidents.test.ts. */
+/** Covered in the etcd, outages, site-faults and backups tests, and in test/client/must-gather/incidents.test.ts. */
 const coveredElsewhere =
-  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MasterReset|HostKeyRejected|NodeNameChanged|EtcdPeerUrlStale|StaticPodMisconfigured|ConfigurationDiffers|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck|Backup)/;
+  /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MasterReset|HostKeyRejected|NodeNameChanged|NodeAddressMisselected|EtcdPeerUrlStale|StaticPodMisconfigured|ConfigurationDiffers|MachineAddressStale|NodeStatusStale|GatherFailed|AlertsFiring|UpdateStuck|Backup)/;
 
 test('every finding is covered by a case above', () => {
   const reached = new Set(faults.flatMap(([, codes]) => codes.map((code) => code.split(' ')[0])));

@@ -101,7 +101,7 @@ function breakable(observation: Observation, name: string) {
   };
 }
 
-function configurationAt(address: string): HostConfiguration {
+export function configurationAt(address: string): HostConfiguration {
   const flags = [
     { flag: '--container-runtime', file: '/var/lib/kubelet/kubeadm-flags.env' },
     { flag: '--container-runtime-endpoint', file: '/etc/default/kubelet' },

@@ -40,6 +40,7 @@ const elsewhere: [string, string, EtcdObservation, Partial<EtcdDecision>?][] = [
   ['etcd fails for no known reason', 'FaultNotExplained', unexplained()],
   ['etcd fails for two reasons', 'FaultNotExplained', twoCauses()],
   ['the data directory is empty but etcd is not crash-looping', 'MemberTransientlyBad', quietlyLost()],
+  ['its machine still has the old address', 'NodeAddressMisselected', withBothAddresses()],
   ['its disk is full', 'NotAnEtcdFault', diskFull()],
   ['its disk has no space for a new database', 'NotAnEtcdFault', diskTight()],
   ['the node could not be inspected', 'EvidenceIncomplete', uninspected()],
@@ -64,6 +65,13 @@ const elsewhere: [string, string, EtcdObservation, Partial<EtcdDecision>?][] = [
 
 function five(): string[] {
   return ['m-0', 'm-1', 'm-2', 'm-3', 'm-4'];
+}
+
+function withBothAddresses(): EtcdObservation {
+  const observation = healthyCluster();
+  const { host, node } = etcdMaster(observation, 'master-2');
+  knownValue(host).addresses = [...knownValue(node).internalIps, '10.78.0.23'];
+  return addressChanged('master-2', '10.78.0.23', observation);
 }
 
 function withStrayMember(): EtcdObservation {

@@ -4,6 +4,7 @@ import type { Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRefusals } from '../../../../domain/runbooks/kubelet-auth-recovery/refusals.ts';
 import { type Change, decideChanged, named } from '../../../support/decisions.ts';
+import { blocker } from '../../../support/faults/rhcos.ts';
 import { withKubeadmKubelets } from '../../../support/kubelet/kubeadm.ts';
 import { leavePaused } from '../../../support/leftovers.ts';
 import {
@@ -29,6 +30,7 @@ const refused: [string, string, Change][] = [
     },
   ],
   ['etcd would start empty', 'EtcdWouldStartEmpty', (_, kubelet) => (kubelet.etcdWouldStartEmpty = true)],
+  ['another unit blocks the kubelet', 'UnitBlocked', (_, kubelet) => (kubelet.blocker = blocker)],
   ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
   [
     'the API server is too old to report a kubelet’s identity',
@@ -276,11 +278,7 @@ const refused: [string, string, Change][] = [
     'EvidenceIncomplete',
     (_, __, decision) => (decision.scripts = { ...scripts, 'restart-kubelet.sh': '' }),
   ],
-  [
-    'the run ID is not safe to use in a path',
-    'EvidenceIncomplete',
-    (_, __, decision) => (decision.runId = '../etc'),
-  ],
+  ['the run ID is not path-safe', 'EvidenceIncomplete', (_, __, decision) => (decision.runId = '../etc')],
 ];
 
 /** Rules out the "manual CSR" strategy. */

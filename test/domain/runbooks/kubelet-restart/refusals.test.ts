@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import { kubeletRestartRefusals } from '../../../../domain/runbooks/kubelet-restart/refusals.ts';
+import { blocker } from '../../../support/faults/rhcos.ts';
 import { type RestartFixture, restartVerdict } from '../../../support/kubelet/stalls.ts';
 import { apiUnreachable, kubeletOf, masterOf, secondsAfter } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
@@ -202,6 +203,15 @@ test('a kubelet that would start an empty etcd cluster stays stopped', async () 
     ({ observation }) => (kubeletOf(observation, 'master-0').etcdWouldStartEmpty = true),
   );
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdWouldStartEmpty', verdict.because);
+});
+
+test('a kubelet that waits for another unit is not started', async () => {
+  const verdict = await restartVerdict(
+    { 'master-0': { kubeletActive: false } },
+    ({ observation }) => (kubeletOf(observation, 'master-0').blocker = blocker),
+  );
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'UnitBlocked', verdict.because);
+  assert.ok(verdict.evidence.some(({ fact }) => fact.includes(blocker.error!)));
 });
 
 test('every refusal of KubeletRestart is covered by a case above', () => {
