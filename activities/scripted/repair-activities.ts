@@ -4,12 +4,13 @@ import { findRemainingFault } from '../../domain/diagnosis/repairs/remaining-fau
 import { type ActivityResult, verifiedResult } from '../../domain/run/activities.ts';
 import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
-import { checkMayChange, evaluateConditions } from '../../domain/run/scripted/conditions.ts';
+import { evaluateConditions } from '../../domain/run/scripted/conditions.ts';
 import type {
   RepairActivities,
   RepairScriptInput,
   VerifyRepairInput,
 } from '../../domain/run/scripted/outage.ts';
+import { whyWipeMustWait } from '../../domain/runbooks/configuration-repair/wipe-storage.ts';
 import { runbookNamed } from '../../domain/runbooks/index.ts';
 import { observeControlPlane } from '../cluster/control-plane/observe-control-plane.ts';
 import { revertInput } from '../cluster/host/reference/revert-input.ts';
@@ -67,7 +68,7 @@ async function permissionToWipe(
 ): Promise<string> {
   const observation = await observeControlPlane(cluster, transport, signal);
   const master = observation.masters.find(({ name }) => name === node);
-  const because = master ? checkMayChange(master, observation)?.because : 'it is no longer in the inventory';
+  const because = master ? whyWipeMustWait(master, observation) : 'it is no longer in the inventory';
   if (because !== undefined) throw failure('PreconditionFailed', `not wiping ${node}: ${because}`);
   return 'the other masters are healthy';
 }

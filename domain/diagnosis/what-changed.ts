@@ -76,8 +76,9 @@ export function whatChanged(observation: Observation, findings: readonly Finding
 
 /** Operators and boot-time units rewrite their files routinely, so a recent write alone means nothing. */
 function isUnexpected({ path, baseline }: FileChange, { differences }: MasterObservation): boolean {
-  const differs = valueOf(differences)?.items.some((one) => one.path === path);
-  return differs ?? baseline?.origin === 'record';
+  const { items, incomplete } = valueOf(differences) ?? {};
+  if (items?.some((one) => one.path === path)) return true;
+  return (!items || incomplete !== undefined) && baseline?.origin === 'record';
 }
 
 /** A change without a time is known from the record, and comes first. */

@@ -53,7 +53,7 @@ export async function discover(
   requireOneCluster(first, named, registered);
   // Each master that is found may know of more.
   for (;;) {
-    const untried = candidates(reached, registered).filter(
+    const untried = candidates(reached, registered, tried).filter(
       ({ address }) => !tried.has(address) && tried.add(address),
     );
     if (untried.length === 0) break;
@@ -141,7 +141,7 @@ export function describeLoginFailure(error: unknown): string {
  * Returns the nodes to try next. Possible peers are tried only if fewer than three masters are listed,
  * because their addresses may now belong to other machines.
  */
-function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[] {
+function candidates(reached: Machine[], registered: NodeAddress[], tried: Set<string>): NodeAddress[] {
   const listed = listedMasters(reached, registered);
   // After an address change, a master's own member is still listed at the old address.
   const own = reached.flatMap(
@@ -154,7 +154,11 @@ function candidates(reached: Machine[], registered: NodeAddress[]): NodeAddress[
     ])
     .filter((address) => own.every((member) => member.address !== address))
     .map((address) => ({ address }));
-  return [...listed, ...(listed.length < 3 ? possible : [])].filter(
+  // A master that has registered an address on the wrong network may still respond at that of its member.
+  const former = reached
+    .flatMap(({ database }) => database?.members ?? [])
+    .filter(({ name }) => registered.some((node) => node.name === name && tried.has(node.address)));
+  return [...listed, ...former, ...(listed.length < 3 ? possible : [])].filter(
     (node) => !reached.some((machine) => isNode(machine, node)),
   );
 }

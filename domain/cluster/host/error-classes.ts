@@ -117,7 +117,10 @@ export function isAboutConnection(message: string): boolean {
 const crioStorageError =
   /layer not known|recreating the missing symlinks|\/containers\/storage\/overlay\S*:? .*(invalid argument|no such file|too many levels|invalid character|unexpected end|cannot unmarshal|readObjectStart|ReadArrayCB)/;
 
-/** Whether files in CRI-O's storage are lost or garbled. A full or failing disk has similar errors, but another remedy. */
+/** Whether files in CRI-O's storage are lost or garbled. A bad disk or a wrong mount has similar errors, but another remedy. */
 export function isCrioStorageError(message: string): boolean {
-  return crioStorageError.test(message) && !/no space left|read-only file|input\/output error/.test(message);
+  return (
+    crioStorageError.test(message) &&
+    !/no space left|read-only file|input\/output error| to rootfs /.test(message)
+  );
 }

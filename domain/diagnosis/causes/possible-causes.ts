@@ -48,6 +48,7 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
     'ContainerRuntimeFailing',
     'KubeletCrashLooping',
   ],
+  MachineAddressStale: ['NodeAddressMisselected'],
   KubeletCutOff: ['MasterUpdating', 'EndpointPodFailing'],
   StaticPodMisconfigured: [invalid],
   PodLogsUnavailable: ['CertificateRequestsWaiting', 'KubeletCertificateEnding'],

@@ -9,7 +9,8 @@ export function withWrongMachineConfig(finding: Finding, masters: MasterObservat
   const master = masters.find(({ name }) => name === (finding.node ?? name));
   const { machineConfig, items = [] } = valueOf(master?.differences) ?? {};
   const { misconfiguration, errors = [] } = finding;
-  const path = machineConfig?.files.find(
+  // The files are sorted, and a drop-in's path may start with that of its main file.
+  const path = machineConfig?.files.findLast(
     (one) =>
       errors.some(({ fact }) => fact.includes(one)) ||
       (misconfiguration && 'file' in misconfiguration && misconfiguration.file === one),

@@ -34,8 +34,11 @@ export function suspectFiles(
   if (misconfiguration && notRolledBack.includes(misconfiguration.kind)) return [];
   const readers: Program[] =
     misconfiguration?.kind === 'cgroup-driver-mismatch' ? ['kubelet', 'runtime'] : [program];
+  // Only a unit file can make the kubelet depend on another unit.
+  const isBlocked = valueOf(master.kubelet)?.blocker !== undefined;
   const changed = (valueOf(master.host)?.changes?.files ?? []).filter(
     (file) =>
+      (!isBlocked || file.role === 'unit') &&
       file.baseline?.origin === 'record' &&
       file.readBy.some((reader) => readers.includes(reader)) &&
       (misconfiguration?.kind === 'server-changed'

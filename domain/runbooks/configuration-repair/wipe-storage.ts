@@ -1,4 +1,6 @@
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import { checkMayChange } from '../../run/scripted/conditions.ts';
 import { type Condition, type ScriptedSummary, scriptStep } from '../../run/scripted/definition.ts';
 import { ofKind } from './corrections/correction.ts';
@@ -12,8 +14,22 @@ export const mayWipe: Condition = {
   description: 'the other masters are healthy',
   advice: 'Repair the other masters first. `cpr diagnose` shows how to wipe the storage manually.',
   check: (master, observation) =>
-    !isWiping(master, observation) || (checkMayChange(master, observation)?.because ?? true),
+    !isWiping(master, observation) || (whyWipeMustWait(master, observation) ?? true),
 };
+
+/** A master whose storage is damaged too, or that is about to reboot, still looks healthy. */
+export function whyWipeMustWait(master: MasterObservation, observation: Observation): string | undefined {
+  const isOtherDamaged = causesIn(observation).some(
+    ({ node, misconfiguration }) => node !== master.name && misconfiguration?.kind === 'storage-damaged',
+  );
+  if (isOtherDamaged) return "another master's storage is damaged too";
+  const updating = observation.masters.find((other) => {
+    const { current, desired } = valueOf(other.node)?.machineConfig ?? {};
+    return other !== master && current !== desired;
+  });
+  if (updating) return `${updating.name} is being updated, which may reboot it`;
+  return checkMayChange(master, observation)?.because;
+}
 
 export const wipeSteps = [
   scriptStep({

@@ -32,6 +32,8 @@ const NODE_IP_HINT = '/etc/default/nodeip-configuration';
 const INTERFACE_HINT = '/etc/ovnk/iface_default_hint';
 /** From the range that is reserved for documentation. No packet is sent to it. */
 const OTHER_ADDRESS = '192.0.2.10';
+/** In the lab's subnet, because cpr connects to it. No other node can have it. */
+const SECOND_ADDRESS = String.raw`$(hostname -i | awk -F. -v OFS=. '{ $4 += 10; print }')`;
 const CRI_O_FAILS = '[ "$(systemctl show crio -p Result --value)" = exit-code ]';
 const STOP_CRI_O =
   'systemctl stop kubelet; crictl ps -q | xargs -r crictl stop -t 0; crictl rmp -fa || :; systemctl stop crio';
@@ -53,10 +55,10 @@ const outages: Outage[] = [
     sentence: 'The node has a second address, and chooses that one when it boots.',
     symptom: 'The Node has the second address, and its etcd pod refuses to start.',
     heal: 'Remove the address, and reboot.',
-    inject: `ip address replace ${OTHER_ADDRESS}/24 dev eth0; echo NODEIP_HINT=${OTHER_ADDRESS} >${NODE_IP_HINT}`,
-    revert: `ip address del ${OTHER_ADDRESS}/24 dev eth0 || :; rm -f ${NODE_IP_HINT}`,
+    inject: `ip address replace ${SECOND_ADDRESS}/24 dev eth0; echo NODEIP_HINT=${SECOND_ADDRESS} >${NODE_IP_HINT}`,
+    revert: `ip address del ${SECOND_ADDRESS}/24 dev eth0 || :; rm -f ${NODE_IP_HINT}`,
     apply: reboot,
-    until: `grep -qis 'expected .* ${OTHER_ADDRESS}' /var/log/pods/*etcd*/*/*.log`,
+    until: `grep -qis "expected .* ${SECOND_ADDRESS}" /var/log/pods/*etcd*/*/*.log`,
   },
   {
     name: 'ovs-configuration-failed',

@@ -30,7 +30,7 @@ export function compareManagedFiles(values: Values, blocker: string | undefined)
   return numbered(values, 'file').flatMap((key) => {
     const file = parseFile(values, key);
     if (file.origin === 'managed') return guardLink(file, driftedFile(file, blocker));
-    if (file.origin === 'added') return guardLink(file, addedFile(file));
+    if (file.origin === 'added') return guardLink(file, addedFile(file, blocker));
     if (file.origin === 'pod') return secondManifest(file);
     return guardLink(file, editedManifest(file, values['hasEtcdData'] === 'yes'));
   });
@@ -73,7 +73,8 @@ function driftedFile(file: ReportedFile, blocker: string | undefined): Compariso
   const users = [path, ...linesOf(detail('namedBy') ?? '').map((one) => `/${one}`)];
   const lines = changedLines(file, readerOf(path) !== undefined);
   // The file belongs to the blocking unit, or an edit has made the kubelet depend on that unit.
-  const blocks = blocker !== undefined && [...users, ...lines.found].some((one) => one.includes(blocker));
+  const blocks =
+    blocker !== undefined && (users.some((one) => one.includes(blocker)) || nowNames(file, blocker));
   const reader = users.map(readerOf).find(Boolean) ?? (blocks ? 'kubelet' : undefined);
   const wantedMode = detail('mode') ?? mode;
   const defect =
@@ -96,15 +97,22 @@ function driftedFile(file: ReportedFile, blocker: string | undefined): Compariso
   return { difference: { ...difference, ...lines }, instruction };
 }
 
-function addedFile(file: ReportedFile): Comparison {
+/** Uses the text, because the name of a unit is redacted in the changed lines. */
+function nowNames({ detail }: ReportedFile, unit: string): boolean {
+  return detail('text')?.includes(unit) === true && !detail('reference')?.includes(unit);
+}
+
+function addedFile(file: ReportedFile, blocker: string | undefined): Comparison {
   const reader = readerOf(file.path);
+  const blocks = blocker !== undefined && nowNames(file, blocker);
   const difference = wholeFile(
     { ...file, readBy: reader ? [reader] : [] },
     {
       reference: 'defaults',
       change: 'added',
       doubt: "is not part of the node's MachineConfig",
-      symptoms: [file.path],
+      symptoms: [blocks ? blocker : file.path],
+      ...(blocks && { consequence: `the node may be meant not to start without ${blocker}` }),
       correction: 'the file is moved away',
     },
   );

@@ -61,6 +61,8 @@ report_additions() {
         "$ROOT"/etc/{containers/registries,openshift/kubelet}.conf.d/*.conf "$ROOT"/etc/kubernetes/kubelet-{env,workaround}; do
         path=${file#"$ROOT"}
         [[ -s $file && -f $file && -z ${MANAGED_MODES[$path]:-} && $path != */20-nodenet.conf ]] || continue
+        # ostree keeps the image's version of /etc in /usr/etc.
+        [ "$(file::sha256 "$file")" != "$(file::sha256 "$ROOT/usr$path")" ] || continue
         if [[ $path == /etc/kubernetes/* ]] || ! grep -rqF -- "$path" "$MANAGED_DIR"; then
             report_file added "$path"
         fi
@@ -80,7 +82,7 @@ report_manifest() {
     [[ $(sha256sum -- "${copies[@]}" 2>/dev/null || :) != *"${sum%% *} "* ]] || return 0
     named=$({ grep -saoE "static-pod-resources/$1-pod-[0-9]+" "$MANIFEST_DIR/$name" || :; } | sort -u)
     copy=$ROOT/etc/kubernetes/$named/$name
-    [ -f "$copy" ] || copy=${copies[0]}
+    [[ -n $named && -f $copy ]] || copy=${copies[0]}
     report_file revision "${MANIFEST_DIR#"$ROOT"}/$name" "$copy"
     cpr::report "$KEY.copy" "${copy#"$ROOT"}"
     if [[ $copy != */"$named/$name" && $copy != "$(printf '%s\n' "${copies[@]}" | sort -V | tail -n 1)" ]]; then

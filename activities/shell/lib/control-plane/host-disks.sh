@@ -53,7 +53,7 @@ disks::search() {
 # largest file has most of it. etcd's files, image layers and ostree's objects are left out, so that nobody deletes them.
 # Arguments: DIRECTORY
 disks::large_files() {
-    disks::search "$1" -regextype posix-extended -regex '.*/(containers/storage|containerd/io[.].*|sysroot/ostree)' -prune \
+    disks::search "$1" -regextype posix-extended -regex '.*/(containers/storage|containerd/io[.].*|sysroot/ostree)(/.*)?' -prune \
         -o -type f -size +256k -not -path '*/member/*' -not -name '*.wal' -printf '%i %s %p\n' |
         awk '!seen[$1]++ {
                 file = directory = substr($0, length($1 $2) + 3)

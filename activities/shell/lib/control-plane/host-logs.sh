@@ -106,13 +106,18 @@ host::container_errors() {
 
 # Prints the warnings and errors of the kubelet and the runtime in the last two minutes.
 # klog writes a value of several lines between < and >, and the journal has an entry for each line.
+# Only its first lines are kept, and the closing one, which names the pod.
 # Arguments: RUNTIME_UNIT
 host::recent_journal() {
     { timeout 3 journalctl -u kubelet -u "$1" --since '2 minutes ago' -o short-unix -q --no-pager 2>/dev/null ||
         : >"$WORK_DIR/unread-logs"; } |
-        awk '$4 ~ /^[WEF][0-9]/ || / level=[wefp]/ || (more > 0 && /^[^ ]+ [^ ]+ kube[^ ]+: (\t|  | >)/) {
+        awk 'more > 0 && /^[^ ]+ [^ ]+ kube[^ ]+: (\t|  )/ {
+                if (more++ <= 4) kept[n++ % 400] = substr($0, 1, 1500)
+                next
+            }
+            $4 ~ /^[WEF][0-9]/ || / level=[wefp]/ || (more > 0 && /^[^ ]+ [^ ]+ kube[^ ]+:  >/) {
                 kept[n++ % 400] = substr($0, 1, 1500)
-                if ($3 ~ /^kube/) more = /=<$/ ? 20 : more - 1
+                if ($3 ~ /^kube/) more = /=<$/
                 next
             }
             $3 ~ /^kube/ { more = 0 }

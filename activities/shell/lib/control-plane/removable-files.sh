@@ -19,7 +19,7 @@ removable::dangling_images() {
     local storage=$ROOT/var/lib/containers/storage
     { container::crictl 2 images -o json || :; } 2>/dev/null |
         jq -r --slurpfile stored "$storage/overlay-images/images.json" \
-            --arg containers "$(cat "$storage"/overlay-containers/*containers.json 2>/dev/null)" \
+            --rawfile containers <(cat "$storage"/overlay-containers/*containers.json 2>/dev/null || :) \
             '.images[] | .id as $id | select(.pinned != true and ($containers | contains($id) | not))
             | select($stored[0] | any(.id == $id and (.names // []) == [])) | "\(.size) sha256:\($id)"' 2>/dev/null || :
 }

@@ -43,6 +43,7 @@ export const openShiftNetworkFindings = {
           const container = failedContainerIn(pod, master);
           return container ? { master, container } : [];
         });
+        if (failing.length === 0) return [];
         // Only a fault on every master can explain a cluster-wide outage.
         const groups = failing.length === masters.length ? [failing] : failing.map((one) => [one]);
         return groups.map((group) => endpointPodFault(pod, group, group.length === masters.length));

@@ -95,12 +95,13 @@ function cannotRunPods(master: MasterObservation, observation: Observation): Occ
   if (errors.length === 0 && !explanation) return undefined;
   const sentence = `the container runtime on ${master.name} cannot create the control plane pods`;
   const evidence = evidenceFrom(master.host?.source ?? '', explanation ? [explanation.sentence] : []);
+  const state = errors.map(({ fact }) => explainRuntimeState(master, fact, observation)).find(Boolean);
   return {
     severity: 'critical',
     sentence,
     evidence,
     errors,
-    ...(explanation ?? explainRuntimeState(master, errors.map(({ fact }) => fact).join(), observation)),
+    ...(explanation ?? state),
   };
 }
 
