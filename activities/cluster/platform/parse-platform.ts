@@ -78,13 +78,13 @@ export function parseClusterVersion({ status = {} }: ClusterVersionObject): Clus
 /** A pool counts as updating unless it reports Updating=False. */
 export function parsePool({ metadata = {}, spec, status = {} }: PoolObject): MachineConfigPool {
   const updating = conditionOf(status.conditions, 'Updating');
-  const degraded = conditionOf(status.conditions, 'NodeDegraded');
-  const description = [degraded?.reason, degraded?.message].filter(Boolean).join(': ');
+  const { status: isDegraded, reason, message } = conditionOf(status.conditions, 'NodeDegraded') ?? {};
+  const description = [reason, message].filter(Boolean).join(': ');
   return {
     name: verbatim(metadata.name ?? '', 253),
     updating: updating?.status !== 'False' && !isOnlyWaitingForNodes({ metadata, status }),
     since: timeOf(updating?.lastTransitionTime),
-    ...(degraded?.status === 'True' ? { degraded: redact(description, 300) } : {}),
+    ...(isDegraded === 'True' ? { degraded: redact(description, 300) } : {}),
     ...(spec?.paused === true && { paused: true }),
   };
 }

@@ -27,7 +27,7 @@ export function withOperatorState(
 function whyOutdated(
   { machineConfig: onDisk }: MasterDifferences,
   master: MasterObservation,
-  { platform }: Observation,
+  observation: Observation,
 ): string | undefined {
   if (!onDisk) return undefined;
   const { current = onDisk.name, desired = onDisk.updatingTo ?? onDisk.name } =
@@ -36,14 +36,15 @@ function whyOutdated(
     return `The node's copy of ${onDisk.name} is outdated, because its Node has ${current}. Correct the file manually, from \`oc get machineconfig ${current} -o yaml\`.`;
   if (desired !== onDisk.name)
     return `The node is being updated from ${onDisk.name} to ${desired}, so cpr does not restore the file. Wait for the update. If it cannot continue, correct the file manually, from \`oc get machineconfig ${desired} -o yaml\`.`;
-  const pool = existing(platform.pools)?.find(({ name }) => name === 'master');
-  // A degraded pool keeps reporting an update that it cannot continue.
-  if (pool?.updating && pool.degraded === undefined && master.kubelet.known && isServing(master))
-    return 'The master pool is being updated, so cpr does not restore the file. Wait for the update.';
-  return undefined;
+  return isNextToUpdate(master, observation)
+    ? 'The master pool is being updated, so cpr does not restore the file. Wait for the update.'
+    : undefined;
 }
 
-function isServing(master: MasterObservation): boolean {
+/** A broken master or a degraded pool holds the update up, so waiting for it would not help. */
+function isNextToUpdate(master: MasterObservation, { platform }: Observation): boolean {
+  const pool = existing(platform.pools)?.find(({ name }) => name === 'master');
+  if (!pool?.updating || pool.degraded !== undefined) return false;
   return valueOf(master.node)?.ready === 'True' && respondsLocally(master, 'kube-apiserver') === true;
 }
 

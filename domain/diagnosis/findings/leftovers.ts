@@ -139,9 +139,9 @@ function leftBehind(find: FindingDefinition['find']): FindingDefinition['find'] 
 /** A rescue has its own Temporal server, so only its lock on the masters shows that its run is open. */
 function duringRescue(found: Occurrence, { masters }: DiagnosisContext): Occurrence {
   const [rescue] = masters.flatMap(({ master }) => valueOf(master.kubelet)?.traces.rescue ?? []);
-  if (rescue === undefined) return found;
+  if (rescue === undefined || found.severity === 'info') return found;
   const { remedy: _, ...rest } = found;
-  const sentence = `${rescue} is running, and its changes are not final yet`;
+  const sentence = `${rescue} is running, so what looks like the leftovers of a run may still be in use`;
   return { ...rest, severity: 'info', headline: 'a rescue is running', sentence };
 }
 

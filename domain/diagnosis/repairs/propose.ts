@@ -39,13 +39,15 @@ export function runbookFor(
   if (fault.reverts) return 'ConfigurationRollback';
   if (!valueOf(master.host)?.configuration) return undefined;
   if (!hasOwnFiles(observation))
-    return isStoppedUnit(fault) || canWipe(master, fault, observation) ? 'ConfigurationRepair' : undefined;
+    return needsNoEdit(master, fault, observation) ? 'ConfigurationRepair' : undefined;
   const files = suspectFiles(master, fault);
   if (files.length > 0 && rollbackBlockerOf(master, files) === undefined) return 'ConfigurationRollback';
   const found = fault.misconfiguration;
   return found && hasKnownCorrection(master, found, observation) ? 'ConfigurationRepair' : undefined;
 }
 
-function canWipe(master: MasterObservation, fault: ProgramFault, observation: Observation): boolean {
-  return fault.misconfiguration?.kind === 'storage-damaged' && whyNotWiped(master, observation) === undefined;
+/** These corrections leave the files of operators alone. */
+function needsNoEdit(master: MasterObservation, fault: ProgramFault, observation: Observation): boolean {
+  if (fault.misconfiguration?.kind !== 'storage-damaged') return isStoppedUnit(fault);
+  return whyNotWiped(master, observation) === undefined;
 }

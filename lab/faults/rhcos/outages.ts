@@ -128,7 +128,9 @@ const outages: Outage[] = [
   },
 ];
 
-export const rhcosOutages: Fault[] = outages.map(({ inject, revert, apply, until, ...texts }) => {
+export const rhcosOutages = outages.map(faultOf);
+
+function faultOf({ inject, revert, apply, until, ...texts }: Outage): Fault {
   const run = async (lab: Lab, node: string, script: string) => {
     await on(lab, node, 'bash', '-ec', `${FUNCTIONS}\n${script}`);
     await apply?.(lab, node);
@@ -148,4 +150,4 @@ export const rhcosOutages: Fault[] = outages.map(({ inject, revert, apply, until
       await untilHealthy(lab, node, since, options);
     },
   };
-});
+}

@@ -11,6 +11,9 @@ const outages = await openOpenShiftOutages(labs.openshift);
 const { lab, sh, ada, host, node, apply, inject, heal, causes, expectCause, expectRepaired, refusalOf } =
   outages;
 
+const pause = (paused: boolean) =>
+  lab.kubectl(['patch', 'machineconfigpool', 'master', '--type=merge', `-p={"spec":{"paused":${paused}}}`]);
+
 test('damaged image storage is wiped, but only while every image can be pulled again', async (t) => {
   await apply('image-storage-damaged', node);
   t.after(() => sh(INFRA, `systemctl start ${REGISTRY_UNIT}`));
@@ -29,8 +32,6 @@ test('damaged image storage is wiped, but only while every image can be pulled a
 });
 
 test('drift is restored, unless the pool is paused', async (t) => {
-  const pause = (paused: boolean) =>
-    lab.kubectl(['patch', 'machineconfigpool', 'master', '--type=merge', `-p={"spec":{"paused":${paused}}}`]);
   await inject(t, 'machine-config-drift');
   await pause(true);
   assert.ok('page' in (await expectCause('ConfigurationDiffers')).remedy);

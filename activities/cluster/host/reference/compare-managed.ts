@@ -69,32 +69,43 @@ export function readerOf(path: string): Program | undefined {
 }
 
 function driftedFile(file: ReportedFile, blocker: string | undefined): Comparison {
-  const { path, mode, detail } = file;
+  const { path, detail } = file;
   const users = [path, ...linesOf(detail('namedBy') ?? '').map((one) => `/${one}`)];
-  const lines = changedLines(file, readerOf(path) !== undefined);
   // The file belongs to the blocking unit, or an edit has made the kubelet depend on that unit.
-  const blocks =
-    blocker !== undefined && (users.some((one) => one.includes(blocker)) || nowNames(file, blocker));
-  const reader = users.map(readerOf).find(Boolean) ?? (blocks ? 'kubelet' : undefined);
-  const wantedMode = detail('mode') ?? mode;
-  const defect =
-    lossOf(file) ?? (/[1357]..$/.test(wantedMode) && !/[1357]/.test(mode) && 'is not executable');
-  const hasSameContent = file.sha256 === detail('referenceHash');
-  const doubt = hasSameContent
-    ? `has the mode ${mode} where the node's MachineConfig has ${wantedMode}`
-    : lines.found.length + lines.expected.length === 0 && "differs from the node's MachineConfig";
+  const blocking = [blocker ?? []]
+    .flat()
+    .filter((unit) => users.some((one) => one.includes(unit)) || nowNames(file, unit));
+  const reader = users.map(readerOf).find(Boolean) ?? (blocking.length > 0 ? 'kubelet' : undefined);
+  const lines = changedLines(file, readerOf(path) !== undefined);
   const difference = wholeFile(
     { ...file, readBy: reader ? [reader] : [] },
     {
       reference: 'machine config',
-      change: hasSameContent ? 'tuned' : 'changed',
-      ...(defect ? { defect } : doubt && { doubt }),
-      symptoms: blocks ? [blocker] : hasSameContent ? [] : [path],
+      ...(file.sha256 === detail('referenceHash') ? modeDrift(file) : contentDrift(file, lines)),
+      ...(blocking.length > 0 && { symptoms: blocking }),
       correction: "the file is restored from the node's MachineConfig",
     },
   );
-  const instruction = `managed ${detail('referenceHash')} ${blocks ? blocker : ''}`;
+  const instruction = `managed ${detail('referenceHash')} ${blocking.join('')}`;
   return { difference: { ...difference, ...lines }, instruction };
+}
+
+type Drift = Pick<Difference, 'change' | 'defect' | 'doubt' | 'symptoms'>;
+
+function modeDrift(file: ReportedFile): Drift {
+  const defect = modeDefectOf(file);
+  const doubt = `has the mode ${file.mode} where the node's MachineConfig has ${file.detail('mode')}`;
+  return { change: 'tuned', symptoms: [], ...(defect ? { defect } : { doubt }) };
+}
+
+function contentDrift(file: ReportedFile, { found, expected }: Lines): Drift {
+  const defect = lossOf(file) ?? modeDefectOf(file);
+  const doubt = found.length + expected.length === 0 && { doubt: "differs from the node's MachineConfig" };
+  return { change: 'changed', symptoms: [file.path], ...(defect ? { defect } : doubt) };
+}
+
+function modeDefectOf({ mode, detail }: ReportedFile): string | undefined {
+  return /[1357]..$/.test(detail('mode') ?? '') && !/[1357]/.test(mode) ? 'is not executable' : undefined;
 }
 
 /** Uses the text, because the name of a unit is redacted in the changed lines. */

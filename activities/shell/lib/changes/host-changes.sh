@@ -51,7 +51,7 @@ comparison::collect() {
     comparison::report_encryption
     if tracked::is_generated; then
         cpr::report changes.generated yes
-        cpr::report changes.machineConfig "$(stat -c %Y "$MACHINE_CONFIG" && machine_config::name || :)"
+        cpr::report changes.machineConfig "$(stat -c %Y "$MACHINE_CONFIG" || :)"$'\n'"$(machine_config::name || :)"
     elif [[ -n $RECORD_NAME || ${#CHANGED_ORIGINALS[@]} != 0 ]]; then
         comparison::report_usage
     fi

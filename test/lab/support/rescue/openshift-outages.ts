@@ -42,17 +42,17 @@ export async function openOpenShiftOutages(request: LabRequest) {
     causes,
     expectCause,
     /** Injects the fault until the test ends. */
-    async inject(t: TestContext, fault: string) {
+    inject: async (t: TestContext, fault: string) => {
       t.after(() => heal(fault));
       await apply(fault, node);
     },
-    async expectRepaired(t: TestContext, runbook: string, flags = '') {
+    expectRepaired: async (t: TestContext, runbook: string, flags = '') => {
       const terminal = ada.start(`cpr rescue ${host()} ${flags}`);
       await approve(terminal, runbook);
       return await expectRescued(t, ada, terminal);
     },
     /** Returns the reason of the refusal. */
-    async refusalOf(runbook: string) {
+    refusalOf: async (runbook: string) => {
       const { stdout, text } = await ada.sh(
         `cpr rescue ${host()} --runbook ${runbook} --node ${node} --dry-run -o json`,
       );
