@@ -147,7 +147,8 @@ export async function runEtcdOperator({ lab, profile, signal, write }: EtcdOpera
   const leadership = new AbortController();
   const operator = runOperator({
     api,
-    profile: PROFILES[profile],
+    // The real operator has no quorum guard on a single node.
+    profile: lab.masters.length === 1 ? { ...PROFILES[profile], guarded: [] } : PROFILES[profile],
     resource,
     images: foundations,
     delays: () => readDelays(settings),
