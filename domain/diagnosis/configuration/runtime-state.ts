@@ -24,6 +24,8 @@ export function explainRuntimeState(
       'sudo crictl --timeout 2m rmp -fa',
       'sudo systemctl stop crio',
       'sudo crio wipe -f',
+      // That deletes only the images of existing containers, so the damaged layers would stay.
+      'sudo umount -R /var/lib/containers/storage/overlay',
       "sudo sh -c 'rm -rf /var/lib/containers/storage/overlay*'",
       'sudo systemctl start kubelet',
     ],

@@ -100,7 +100,7 @@ const outages: Outage[] = [
     inject: `${STOP_CRI_O}; cd ${STORAGE}/overlay; for link in */link; do : >"$link"; done; rm -f l/*
       systemctl start kubelet`,
     revert: `[ -z "$(find ${STORAGE}/overlay -maxdepth 2 -name link -empty)" ] && exit
-      ${STOP_CRI_O}; crio wipe -f; rm -rf ${STORAGE}/overlay*; systemctl start kubelet`,
+      ${STOP_CRI_O}; crio wipe -f; umount -R ${STORAGE}/overlay; rm -rf ${STORAGE}/overlay*; systemctl start kubelet`,
     until: "logged kubelet 'Failed to create sandbox for pod.*readlink'",
   },
   {

@@ -30,7 +30,8 @@ export function compareManagedFiles(values: Values, blocker: string | undefined)
   return numbered(values, 'file').flatMap((key) => {
     const file = parseFile(values, key);
     if (file.origin === 'managed') return guardLink(file, driftedFile(file, blocker));
-    if (file.origin === 'added') return guardLink(file, addedFile(file, blocker));
+    if (file.origin === 'added')
+      return guardLink(file, addedFile(file, blocker, Number(values['configTime']) * 1000));
     if (file.origin === 'pod') return secondManifest(file);
     return guardLink(file, editedManifest(file, values['hasEtcdData'] === 'yes'));
   });
@@ -113,7 +114,8 @@ function nowNames({ detail }: ReportedFile, unit: string): boolean {
   return detail('text')?.includes(unit) === true && !detail('reference')?.includes(unit);
 }
 
-function addedFile(file: ReportedFile, blocker: string | undefined): Comparison {
+/** `configuredMs`: when the MachineConfig was applied. The node has since started with any file that is older. */
+function addedFile(file: ReportedFile, blocker: string | undefined, configuredMs: number): Comparison {
   const reader = readerOf(file.path);
   const blocks = blocker !== undefined && nowNames(file, blocker);
   const difference = wholeFile(
@@ -123,6 +125,7 @@ function addedFile(file: ReportedFile, blocker: string | undefined): Comparison 
       change: 'added',
       doubt: "is not part of the node's MachineConfig",
       symptoms: [blocks ? blocker : file.path],
+      ...(file.changedMs < configuredMs && { history: 'deliberate' }),
       ...(blocks && { consequence: `the node may be meant not to start without ${blocker}` }),
       correction: 'the file is moved away',
     },
@@ -136,7 +139,7 @@ function editedManifest(file: ReportedFile, hasEtcdData: boolean): Comparison {
   const revision = Number(/-(\d+)\/[^/]+$/.exec(copy)?.[1]);
   const readBy = [posix.basename(path, '-pod.yaml')].filter(isComponent);
   const [text, reference] = [detail('text'), detail('reference')].map(asYaml);
-  const defect = lossOf(file) ?? (text === undefined && detail('text') !== undefined && 'is not valid JSON');
+  const defect = lossOf(file) ?? (text === undefined && detail('text') !== undefined && 'cannot be parsed');
   const lines = linesBetween(defect ? undefined : text, reference, true);
   const consequence = manifestRisk(file);
   const isWithoutData = readBy.includes('etcd') && !hasEtcdData;

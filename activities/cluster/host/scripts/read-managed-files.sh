@@ -98,6 +98,7 @@ report_manifest() {
 
 if name=$(machine_config::name 2>"$WORK_DIR/error") && machine_config::unpack 2>"$WORK_DIR/error"; then
     cpr::report config "$name"
+    cpr::report configTime "$(stat -c %Z "$MACHINE_CONFIG")"
     cpr::report_output managed printf '%s\n' "${!MANAGED_MODES[@]}"
     report_drift
     report_additions
