@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { failure } from '../../../activities/common/failure.ts';
-import { scriptHashes } from '../../../activities/shell/scripts.ts';
-import { practiceFaults } from '../../../activities/simulator/faults.ts';
-import { healthyEtcd } from '../../activities/simulator/etcd/state.ts';
-import { abort, approve, retry } from '../support/approvals/commands.ts';
-import { checkHealth, codesOf, latestRun } from '../support/approvals/health-checks.ts';
-import { recordHistory } from '../support/record-history.ts';
-import { untilApprovalRequest, untilBlocked, untilFinished } from '../support/recoveries.ts';
-import { serveClusters } from '../support/served-clusters.ts';
+import { failure } from '../../../../activities/common/failure.ts';
+import { scriptHashes } from '../../../../activities/shell/scripts.ts';
+import { practiceFaults } from '../../../../activities/simulator/faults.ts';
+import { healthyEtcd } from '../../../activities/simulator/etcd/state.ts';
+import { abort, approve, retry } from '../../support/approvals/commands.ts';
+import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
 
 function stuck(name: string) {
   const cluster = { ...healthyEtcd(name), scripts: scriptHashes() };
