@@ -1,6 +1,6 @@
 # free-space.sh NODE run restart|keep FILE...: deletes files that are safe to lose. A FILE of the form sha256:ID is a
-# dangling image. With `restart`, it then restarts the kubelet,
-# which ends the back-off of the pods that failed. It writes nothing to the full disk.
+# dangling image. With `restart`, it then restarts the kubelet, which ends the back-off of the pods that failed.
+# It writes nothing to the full disk.
 # uses: removable-files restart
 
 cpr::expect_node "$1"

@@ -113,12 +113,12 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
     const createdAt = new Date(Date.now() - 300_000).toISOString();
     cluster.csrs = [kubeletCsr('worker-9', { createdAt })];
-    const { findings, recovery, notProposed } = await checkHealth(recoveries, 'strangers', true);
+    const { findings, recovery } = await checkHealth(recoveries, 'strangers', true);
     assert.deepEqual(
       findings.map(({ code }) => code),
       ['CertificateRequestsWaiting'],
     );
     assert.equal(recovery, undefined);
-    assert.match(notProposed ?? '', /is waiting for a certificate/);
+    assert.ok('page' in findings[0]!.remedy);
   });
 });

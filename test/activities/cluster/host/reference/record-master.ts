@@ -24,6 +24,7 @@ export async function recordMaster(lab: Lab): Promise<void> {
   };
   const master = { name, address: lab.address(name) };
   await compareMaster({
+    platformName: 'kubeadm',
     transport: { ...real, run },
     signal,
     master,

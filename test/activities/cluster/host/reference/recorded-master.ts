@@ -49,6 +49,7 @@ export async function compareWith(
             .join('\n'),
         };
   const compared = await compareMaster({
+    platformName: 'kubeadm',
     transport: { run, stream: run },
     signal: new AbortController().signal,
     master: { name: 'master-0', address: 'master-0' },
