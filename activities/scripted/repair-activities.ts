@@ -66,7 +66,7 @@ async function permissionToWipe(
   { cluster, transport, signal }: ClusterAccess,
   node: string,
 ): Promise<string> {
-  const observation = await observeControlPlane(cluster, transport, signal);
+  const observation = await observeControlPlane(cluster, transport, signal, { withHosts: true });
   const master = observation.masters.find(({ name }) => name === node);
   const because = master ? whyWipeMustWait(master, observation) : 'it is no longer in the inventory';
   if (because !== undefined) throw failure('PreconditionFailed', `not wiping ${node}: ${because}`);
