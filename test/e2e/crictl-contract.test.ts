@@ -79,5 +79,5 @@ for (const { title, seconds, command, expected } of containerCases) {
 
 test('node scripts find no etcdctl on the host', async () => {
   const { stdout } = await lab.ssh(node, ['sudo', 'which', 'etcdctl', 'etcdutl', 'crictl']);
-  assert.equal(stdout, '/usr/local/bin/crictl\n');
+  assert.equal(stdout, '/usr/bin/crictl\n');
 });
