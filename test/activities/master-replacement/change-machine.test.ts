@@ -76,6 +76,7 @@ const idOf = (id: number) => memberId(String(id), 'decimal');
 
 describe('a change of the old Machine', () => {
   const survivors = [1, 2].map((id) => ({ node: `master-${id - 1}`, memberId: idOf(id), peerUrls: [] }));
+  // The cast leaves out the parameters that these activities do not read.
   const pins = {
     clusterId: idOf(7),
     survivors,
