@@ -41,6 +41,11 @@ test('a missing manifest is restored from its revision', async (t) => {
   await expectRepaired(t, 'ConfigurationRollback');
 });
 
+test('a failing api-int is named, and the master is not blamed', async (t) => {
+  await inject(t, 'api-endpoint-down');
+  assert.ok('page' in (await expectCause('ApiEndpointDown')).remedy);
+});
+
 test('a wrong MachineConfig is named, and no repair is planned', async (t) => {
   await inject(t, 'machine-config-wrong');
   const { sentence, remedy } = await expectCause('ContainerRuntimeFailing');

@@ -9,6 +9,7 @@ for (const [fault, runbook] of [
   ['kubelet-stopped', 'KubeletRestart'],
   ['kubelet-anonymous', 'KubeletAuthRecovery'],
   ['etcd-no-space', 'EtcdSpace'],
+  ['all-masters-off-for-weeks', 'NodeCertificates'],
 ] as const)
   test(`${runbook} repairs ${fault} on a single node, and keeps its data`, async (t) => {
     await lab.kubectl(['create', 'configmap', fault]);

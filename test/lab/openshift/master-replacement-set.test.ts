@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { powerOff } from '../../../lab/faults/shared/power.ts';
@@ -8,13 +6,13 @@ import { waitUntil } from '../../../lab/host/wait.ts';
 import { MACHINE_SETS, machineSet } from '../../../lab/platform/machine-set.ts';
 import { listMachines, MACHINES } from '../../../lab/platform/machines.ts';
 import { machineName } from '../../../lab/platform/objects/machines.ts';
-import { commandIn, expectNoKeys, openSite } from '../support/drills/drill-lab.ts';
+import { commandIn, expectNoKeys } from '../support/drills/drill-lab.ts';
 import { startInstance } from '../support/drills/openshift-machines.ts';
-import { openRescueLab } from '../support/rescue/rescue-lab.ts';
+import { openOpenShiftOutages } from '../support/rescue/openshift-outages.ts';
 import { labs } from '../support/use-lab.ts';
 import { assertWritesKept, startWriter } from '../support/writer.ts';
 
-const { lab, sh, host, admin } = await openRescueLab(labs.openshift);
+const { lab, sh, ada, openSite } = await openOpenShiftOutages(labs.openshift);
 const { done, refused, waiting } = exitCodes;
 const { api, settings } = lab;
 
@@ -23,10 +21,7 @@ const waitFor = (what: string, check: () => Promise<boolean>) =>
   waitUntil(what, async () => (await check()) || 'not yet', { withinMs: 300_000, everyMs: 2000 });
 
 test('a dead master under an active ControlPlaneMachineSet is replaced by deleting its Machine', async (t) => {
-  const person = await admin();
-  // The kubeconfig on the masters has a host name that only they resolve.
-  writeFileSync(join(person.home, 'admin.conf'), readFileSync(join(lab.dir, 'admin.kubeconfig')));
-  const site = await openSite(t, person, host());
+  const site = await openSite(t);
   await api.send('POST', MACHINE_SETS, machineSet('Active'));
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
@@ -62,6 +57,6 @@ test('a dead master under an active ControlPlaneMachineSet is replaced by deleti
   const key = await sh('master-2', 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
   assert.ok((await site.until(`${setup} --kubeconfig admin.conf --yes`, /./)).includes(key.split(' ')[1]!));
   assert.doesNotMatch(await site.run('cpr diagnose prod', done), /host key|Forbidden/);
-  await expectNoKeys(person);
+  await expectNoKeys(ada);
   assertWritesKept(t, await writer.finish());
 });

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Finding } from '../../../../domain/diagnosis/finding.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lib/progress.ts';
 import { poll } from '../../../../lib/wait.ts';
+import { openSite } from '../drills/drill-lab.ts';
 import type { LabRequest } from '../use-lab.ts';
 import { approve, openRescueLab } from './rescue-lab.ts';
 
@@ -50,6 +53,11 @@ export async function openOpenShiftOutages(request: LabRequest) {
       const terminal = ada.start(`cpr rescue ${host()} ${flags}`);
       await approve(terminal, runbook);
       return await expectRescued(t, ada, terminal);
+    },
+    openSite: (t: TestContext, setupFlags = '') => {
+      // The kubeconfig on the masters has a host name that only they resolve.
+      writeFileSync(join(ada.home, 'admin.conf'), readFileSync(join(lab.dir, 'admin.kubeconfig')));
+      return openSite(t, ada, host(), setupFlags);
     },
     /** Returns the reason of the refusal. */
     refusalOf: async (runbook: string) => {
