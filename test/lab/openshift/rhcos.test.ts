@@ -47,6 +47,13 @@ test('drift is restored, unless the pool is paused', async (t) => {
   await outages.expectRescued(t, ada, terminal);
 });
 
+test('a stuck installer gets one new revision', async (t) => {
+  t.after(() => heal('installer-stuck'));
+  await apply('installer-stuck', lab.masters[0]);
+  await expectCause('RevisionStuck');
+  await expectRepaired(t, 'StaticPodRevision');
+});
+
 test('the etcd member is not moved to an address that the node chose by mistake', async (t) => {
   await inject(t, 'machine-status-stuck');
   t.after(() => heal('node-ip-misselected'));
