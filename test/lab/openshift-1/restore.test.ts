@@ -9,7 +9,7 @@ const { lab, ada, apply, openSite } = await openOpenShiftOutages(labs['openshift
 const { done, waiting } = exitCodes;
 
 test('a single node with a corrupt database is restored from its backup', async (t) => {
-  const site = await openSite(t, '--backup-every 6h --new-backup-key');
+  const site = await openSite(t, '--backup-every 6h --new-backup-key --backup-key prod.age-key');
   await lab.kubectl(['create', 'configmap', 'in-the-backup']);
   await site.run('cpr snapshots create prod', done);
   await lab.kubectl(['create', 'configmap', 'after-the-backup']);
