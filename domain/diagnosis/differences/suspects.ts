@@ -12,7 +12,7 @@ const symptoms: Table = {
   KubeletCrashLooping: ['kubelet'],
   KubeletCutOff: ['kubelet'],
   NodeNotReady: ['kubelet', 'runtime'],
-  MirrorPodMissing: ['kubelet'],
+  MirrorPodMissing: ['kubelet', ...components],
   PodLogsUnavailable: ['kubelet', 'kube-apiserver'],
   EtcdQuorumLost: ['etcd'],
   EtcdNoLeader: ['etcd'],

@@ -101,6 +101,19 @@ it('a missing manifest is restored, and the errors of its former pod are not quo
   assert.deepEqual(stepsOrRefusal(rollback, observation), revert);
 });
 
+for (const component of ['kube-controller-manager', 'kube-scheduler'] as const)
+  it(`the manifest of ${component} is blamed if the pod runs, but its mirror pod is rejected`, () => {
+    const edit = { found: ['namespace: oepnshift'], expected: ['namespace: openshift'], symptoms: [] };
+    const path = `/etc/kubernetes/manifests/${component}-pod.yaml`;
+    const observation = compared(
+      differencesOf(drifted({ ...edit, path, reference: 'revision', revision: 8, readBy: [component] })),
+    );
+    masterOf(observation, 'master-1').mirrorPods = known([], '');
+    logError(observation, 'kubelet', 'Failed creating a mirror pod: namespaces "oepnshift" not found');
+    assert.deepEqual(blamedIn(observation), [['ConfigurationDiffers', ['drifted']]]);
+    assert.deepEqual(stepsOrRefusal(rollback, observation), revert);
+  });
+
 describe('a wrong MachineConfig', () => {
   const dropIn = '/etc/systemd/system/kubelet.service.d/20-site.conf';
   const mirrors = `${registries}.d/99-mirrors.conf`;
