@@ -51,7 +51,7 @@ for (const [index, seed] of seeds.entries())
     // The next mistake restarts the programs anyway.
     t.after(() => (works && seed !== seeds.at(-1) ? undoMistake(lab, node) : heal()));
     await makeMistake(lab, node, mistake);
-    works = (await untilWorking(lab, node, isOpenShift ? 150_000 : 50_000)) === undefined;
+    works = (await untilWorking(lab, node, isOpenShift ? 100_000 : 50_000)) === undefined;
     if (works) return t.diagnostic('harmless');
     const deliberate = await deliberateEditsOn(lab, node);
     t.diagnostic(`broken, with ${deliberate.length} deliberate edits`);
