@@ -48,8 +48,7 @@ test('drift is restored, unless the pool is paused', async (t) => {
 });
 
 test('a stuck installer gets one new revision', async (t) => {
-  t.after(() => heal('installer-stuck'));
-  await apply('installer-stuck', lab.masters[0]);
+  await inject(t, 'installer-stuck', lab.masters[0]);
   await expectCause('RevisionStuck');
   await expectRepaired(t, 'StaticPodRevision');
 });

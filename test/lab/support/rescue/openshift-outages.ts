@@ -16,7 +16,8 @@ export async function openOpenShiftOutages(request: LabRequest) {
   const { lab, host, admin, apply, expectRescued } = rescues;
   const ada = await admin();
   const node = lab.masters.at(-1)!;
-  const heal = (fault: string) => faultNamed(fault).healByForce(lab, node, { progress: silentProgress() });
+  const heal = (fault: string, on = node) =>
+    faultNamed(fault).healByForce(lab, on, { progress: silentProgress() });
 
   async function causes() {
     const { stdout, text } = await ada.sh(`cpr diagnose ssh://${host()} -o json`);
@@ -45,9 +46,9 @@ export async function openOpenShiftOutages(request: LabRequest) {
     causes,
     expectCause,
     /** Injects the fault until the test ends. */
-    inject: async (t: TestContext, fault: string) => {
-      t.after(() => heal(fault));
-      await apply(fault, node);
+    inject: async (t: TestContext, fault: string, on = node) => {
+      t.after(() => heal(fault, on));
+      await apply(fault, on);
     },
     expectRepaired: async (t: TestContext, runbook: string, flags = '') => {
       const terminal = ada.start(`cpr rescue ${host()} ${flags}`);
