@@ -10,12 +10,34 @@ it('durations are parsed', () => {
     ['250ms', 250],
     ['2d', 172_800_000],
     ['0s', 0],
+    ['5min', 300_000],
+    ['1.5h', 5_400_000],
+    ['1h 30m', 5_400_000],
+    ['1w', 604_800_000],
+    ['4 hours', 14_400_000],
+    ['3 min 05 s', 185_000],
+    ['1.1s', 1100],
   ];
   for (const [text, ms] of table) assert.equal(parseDuration(text), ms);
 });
 
 it('ambiguous durations are rejected', () => {
-  for (const text of ['', '30', '4 h', '-1s', '1.5h', 's', '4hours', '1h30']) {
+  for (const text of [
+    '',
+    '30',
+    '-1s',
+    's',
+    '1h30',
+    '1h 30',
+    '1 30m',
+    '1,5h',
+    '1.h',
+    '1.5',
+    '1M',
+    '1mo',
+    '1y',
+    '1h ',
+  ]) {
     assert.equal(parseDuration(text), undefined, text);
   }
 });
