@@ -63,7 +63,8 @@ async function* entriesOfArchive(
   try {
     bytes = decompressed(content(), pass.usage.addBytes);
     const reader = new ByteReader(bytes);
-    const format = formatOf(await reader.peek(magicLength));
+    const start = await reader.peek(magicLength);
+    const format = formatOf(start);
     if (format === '7z' || format === 'rar')
       throw new UnsupportedFormat(
         `${format} archives are not supported`,
@@ -71,6 +72,9 @@ async function* entriesOfArchive(
       );
     // The oldest tar format has no magic bytes, so the outermost file is tried as one regardless.
     if (format !== 'zip' && format !== 'tar' && path !== '') return;
+    // A tar reader skips empty blocks, so it would read a disk image or a failed download to its end.
+    if (start.length > 0 && start.every((byte) => byte === 0))
+      throw new Error('the file starts with zeros instead of an archive header');
     pass.usage.enterArchive(depth, path);
     const files = format === 'zip' ? filesOfZip(reader, pass.usage.addBytes) : filesOfTar(reader.rest());
     yield* entriesAmong(files, path, depth, pass);

@@ -199,11 +199,17 @@ describe('a must-gather is refused beyond the limit', () => {
   it('for size, however the data is compressed', async (t) => {
     const zeros = Buffer.alloc(2 * 1024 * 1024);
     for (const path of [
-      fileOf(t, gzipSync(zeros)),
+      fileOf(t, gzipSync(Buffer.concat([await tarOf(standardFiles()), zeros]))),
       fileOf(t, zipOf([['zeros', zeros]], { descriptor: true })),
       inDirectory(t, [...standardFiles(), ['nodes/a/a_logs_kubelet.gz', gzipSync(zeros)]]),
     ])
       await assert.rejects(readWithin(path, { bytes: 1024 * 1024 }), /limit of 1 MiB/);
+  });
+
+  it('for a file of zeros, without reading past its start', async (t) => {
+    const zeros = Buffer.alloc(8 * 1024 * 1024);
+    for (const path of [fileOf(t, zeros), fileOf(t, gzipSync(zeros))])
+      await assert.rejects(readWithin(path, { bytes: 1024 * 1024 }), /starts with zeros/);
   });
 
   it('for size, as soon as a header declares it', async (t) => {
