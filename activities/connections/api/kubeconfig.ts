@@ -54,8 +54,9 @@ export async function readKubeconfig(
     const server = cluster?.server;
     if (!server) throw new Error('the current context has no cluster');
     if (!server.startsWith('https://')) throw new Error(`server ${server} is not an HTTPS URL`);
+    rejectPlaceholders(config);
     const tls: RequestOptions = {};
-    await config.applyToHTTPSOptions(tls);
+    await applyCredentials(config, tls);
     if (!(tls.agent instanceof Agent)) throw new Error('unsupported type of proxy-url');
     // An observation makes two dozen concurrent calls. A TLS handshake for each would cost more than the calls.
     tls.agent.options.keepAlive = true;
@@ -69,6 +70,34 @@ export async function readKubeconfig(
     return { ...target, agent: keptAgent(`${kubeconfig} ${context}`, same, agent), close: () => {} };
   } catch (error) {
     throw failure('ApiUnreachable', `kubeconfig ${kubeconfig}: ${messageOf(error)}`);
+  }
+}
+
+/** What `kubectl config view` prints in place of certificates, keys and tokens, unless it is given `--raw`. */
+const placeholders = new Set(['DATA+OMITTED', 'REDACTED']);
+
+/** The TLS error that a placeholder causes would look like a fault of the cluster or of Node.js. */
+function rejectPlaceholders(config: ClientNode.KubeConfig): void {
+  const user = config.getCurrentUser();
+  const values = [config.getCurrentCluster()?.caData, user?.certData, user?.keyData, user?.token];
+  const placeholder = values.find((value) => placeholders.has(value ?? ''));
+  if (placeholder !== undefined)
+    throw new Error(
+      `it contains ${placeholder} in place of a certificate or credential. Export it again with \`kubectl config view --raw\``,
+    );
+}
+
+/** Runs the credential plugin, if there is one, and names it if it fails. */
+async function applyCredentials(config: ClientNode.KubeConfig, tls: RequestOptions): Promise<void> {
+  const { command } = (config.getCurrentUser()?.exec ?? {}) as { command?: string };
+  try {
+    await config.applyToHTTPSOptions(tls);
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    // A file that cannot be opened is a certificate or a key, not the plugin.
+    if (command === undefined || syscall === 'open') throw error;
+    const problem = code === 'ENOENT' ? 'is not installed or not on the PATH' : `failed: ${messageOf(error)}`;
+    throw new Error(`its credential plugin \`${command}\` ${problem}`, { cause: error });
   }
 }
 

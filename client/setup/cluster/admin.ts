@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import type { Cluster } from '@kubernetes/client-node';
-import { createBudget } from '../../../activities/connections/api/budget.ts';
-import { loadKubeconfig } from '../../../activities/connections/api/kubeconfig.ts';
-import { connectKubernetes, type Kubernetes } from '../../../activities/connections/api/kubernetes.ts';
+import { loadKubeconfig, readKubeconfig } from '../../../activities/connections/api/kubeconfig.ts';
+import { clientFor, type Kubernetes } from '../../../activities/connections/api/kubernetes.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
+import { messageOf, withPeriod } from '../../../domain/text.ts';
 import { exists } from '../../../lib/files.ts';
 import { setupFailed, setupRefused } from '../error.ts';
 
@@ -38,13 +38,14 @@ export async function connectAsAdmin(options: AdminOptions): Promise<Admin> {
   const kubeconfig = await findKubeconfig(options);
   const cluster = findCluster(kubeconfig, context);
   const endpoint = await endpointOf(cluster, kubeconfig);
-  const api = await connectKubernetes({
-    kubeconfig,
-    ...ifDefined({ context }),
-    budget: createBudget(),
-    signal,
-    timeoutMs: CALL_TIMEOUT_MS,
+  // This reads the file and runs its credential plugin, but does not contact the cluster yet.
+  const target = await readKubeconfig(kubeconfig, { context }).catch((error: unknown) => {
+    throw setupFailed(
+      withPeriod(`Cannot use the ${messageOf(error)}`),
+      'Correct this, or specify a different admin kubeconfig with --kubeconfig.',
+    );
   });
+  const api = clientFor(target, { signal, timeoutMs: CALL_TIMEOUT_MS });
   return { api, endpoint };
 }
 

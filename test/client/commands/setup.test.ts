@@ -96,6 +96,41 @@ describe('cpr setup --remove', () => {
   });
 });
 
+describe('cpr setup with a kubeconfig that cannot work', () => {
+  const cases = {
+    'the output of `kubectl config view`': [{ token: 'secret' }, 'DATA+OMITTED', /DATA\+OMITTED.*--raw/],
+    'a redacted token': [{ token: 'REDACTED' }, 'Y2E=', /REDACTED.*--raw/],
+    'a missing plugin': [
+      { exec: { command: 'no-such-plugin' } },
+      'Y2E=',
+      /`no-such-plugin` is not installed/,
+    ],
+    'a failing plugin': [
+      { exec: { command: 'sh', args: ['-c', 'echo session expired >&2; exit 1'] } },
+      'Y2E=',
+      /`sh` failed: session expired/,
+    ],
+  } as const;
+  for (const [name, [user, authority, expected]] of Object.entries(cases))
+    it(`names ${name} as the cause, and does not suggest a rescue`, async (t) => {
+      const site = await mkdtemp(join(tmpdir(), 'cpr-kubeconfig-'));
+      t.after(() => rm(site, { recursive: true, force: true }));
+      const { server } = await fakeApi(t, () => refused(404, 'not found'));
+      const config = {
+        'current-context': 'a',
+        contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+        clusters: [{ name: 'a', cluster: { server, 'certificate-authority-data': authority } }],
+        users: [{ name: 'a', user }],
+      };
+      await writeFile(join(site, 'admin'), JSON.stringify(config));
+      const env = { CPR_CONFIG: join(site, 'clusters.yaml'), KUBECONFIG: join(site, 'admin'), HOME: site };
+      const { code, err } = await cpr('setup prod --yes', {}, { env });
+      assert.equal(code, 1);
+      assert.match(err, expected);
+      assert.doesNotMatch(err, /rescue/);
+    });
+});
+
 const denied = async () => {
   throw Object.assign(new Error('7 PERMISSION_DENIED'), { code: 7 });
 };
