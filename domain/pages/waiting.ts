@@ -4,6 +4,7 @@ import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/outcome/run-effects.ts';
 import type { BlockedStep, RunState } from '../run/run.ts';
+import { shellWord as quoted } from '../shell.ts';
 import { withPeriod } from '../text.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';
@@ -123,7 +124,15 @@ function drift({ drifts, gate: open, phase }: RunState): string {
   );
 }
 
-/** Quotes the text if the shell requires it, because users paste these commands. */
+/** What a code span, a fenced block or a chat message would alter. Single spaces are kept. */
+const alteredWhenShown = /[`|\s\p{C}]/u;
+
+/**
+ * Quotes a word of a command that people copy from a page or a message. If the page would alter the word, and with it
+ * the quoting, the word is written with the escapes of `$'…'`.
+ */
 export function shellWord(text: string): string {
-  return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll(/['`\n\r]/g, '')}'`;
+  if (!alteredWhenShown.test(text.replaceAll(/(?<! ) /g, ''))) return quoted(text);
+  const bytes = encodeURIComponent(text.toWellFormed()).replaceAll("'", '%27');
+  return `$'${bytes.replaceAll('%', String.raw`\x`)}'`;
 }
