@@ -158,3 +158,10 @@ test('text from a person or a node cannot break the summary', () => {
   const lines = summary.split('\n').slice(2);
   assert.ok(!lines.some((line) => /^\s*(#|\d+\.|- (?!\*\*))/.test(line)), summary);
 });
+
+test('the report records the time during which no worker was running', () => {
+  const interruptions = [{ from: '2026-11-22T03:04:05.000Z', to: '2026-11-22T03:09:10.000Z' }];
+  const report = unwrapped(renderReport({ ...recoveredRun(), interruptions }));
+  assert.match(report, /\*\*Interrupted:\*\* .*03:04.*03:09/);
+  assert.doesNotMatch(renderReport(recoveredRun()), /Interrupted/);
+});
