@@ -29,8 +29,9 @@ const optionalManifests: Record<string, string> = {
     'EtcdRecovery, EtcdQuorumRestore and MasterReplacement cannot set a temporary override if they need one',
   '40-etcd-observe.yaml':
     'EtcdRecovery cannot create a plan, and neither a restore nor a master replacement can finish',
-  '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates, and no runbook can pause health checks',
-  'kubeadm/41-etcd-recovery.yaml': 'a recovery cannot pause health checks',
+  '41-etcd-recovery.yaml':
+    'EtcdRecovery cannot renew certificates, and no runbook can pause MachineHealthChecks or NodeHealthChecks',
+  'kubeadm/41-etcd-recovery.yaml': 'a recovery cannot pause NodeHealthChecks',
 };
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
 const readOnlyManifests = /^(05-|10-|11-|15-|40-|pod-lane)/;

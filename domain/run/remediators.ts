@@ -189,3 +189,8 @@ export function findLeftoverPauses(
 export function describePause({ runs, ...remediator }: LeftoverPause): string {
   return `${remediatorName(remediator)}: paused by run ${runs.join(' and ')}`;
 }
+
+/** `MachineHealthChecks and NodeHealthChecks`. On a screen, "health checks" would be taken for those of cpr. */
+export function kindsOf(remediators: readonly { kind: Kind }[] = []): string {
+  return [...new Set(remediators.map(({ kind }) => `${kind}s`))].toSorted().join(' and ');
+}

@@ -144,7 +144,7 @@ function commandAfterManualRepair([first, second]: Rescue['runs'], advice: Advic
 }
 
 function describeUnfinishedRepair({ resumeCommand }: Advice): string {
-  return `The repair is unfinished, and keeps the lock on the masters. Its changes, including any paused health checks, stay until you resume it with \`${resumeCommand}\`.`;
+  return `The repair is unfinished, and keeps the lock on the masters. Its changes, including any paused MachineHealthChecks, stay until you resume it with \`${resumeCommand}\`.`;
 }
 
 /**

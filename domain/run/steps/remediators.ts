@@ -1,6 +1,6 @@
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
-import { describePauseState, remediatorName } from '../remediators.ts';
+import { describePauseState, kindsOf, remediatorName } from '../remediators.ts';
 import type { Step, StepText } from '../step.ts';
 
 interface PausingPlanInput {
@@ -20,7 +20,7 @@ export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume
   const needed = ({ pins }: F) => (pins.remediators ?? []).length > 0;
   const pauseRemediators: Step<F, 'pause-remediators'> = {
     id: 'pause-remediators',
-    title: 'Pause health checks',
+    title: ({ pins }) => `Pause ${kindsOf(pins.remediators)}`,
     when: needed,
     text: (input) => ({
       ...pause(input),
@@ -33,7 +33,7 @@ export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume
   };
   const resumeRemediators: Step<F, 'resume-remediators'> = {
     id: 'resume-remediators',
-    title: 'Resume health checks',
+    title: ({ pins }) => `Resume ${kindsOf(pins.remediators)}`,
     when: needed,
     text: (input) => ({
       ...resume(input),

@@ -3,7 +3,7 @@ import type { RunOnNode } from '../../cluster/observation.ts';
 import { overrideAnnotation, pointer } from '../../overrides/annotation.ts';
 import type { LeftoverOverride } from '../../overrides/leftovers.ts';
 import { overrideTargets } from '../../overrides/override.ts';
-import { remediatorName } from '../../run/remediators.ts';
+import { kindsOf, remediatorName } from '../../run/remediators.ts';
 import type { Step } from '../../run/step.ts';
 import { describeDurableBootstrap } from '../../run/steps/kubelet.ts';
 import { excerpt } from '../../text.ts';
@@ -50,7 +50,7 @@ export function findOverride({ leases }: CleanupParameters, target: string): Lef
 
 const resumeRemediators: CleanupStep = {
   id: 'resume-remediators',
-  title: 'Resume health checks',
+  title: ({ pins }) => `Resume ${kindsOf(pins.pauses)}`,
   when: ({ pins }) => pins.pauses !== undefined,
   text: ({ cluster, pins: { pauses = [] } }) => ({
     sentence: `Resume health checks that finished runs left paused on ${cluster}`,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { titleOf } from '../../../../domain/pages/summaries.ts';
 import { riskOf } from '../../../../domain/run/plan.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { idsOf, planFor } from '../../../support/etcd/decisions.ts';
@@ -218,6 +219,18 @@ test('remediators left paused by an earlier run are taken over and resumed, and 
   check!.pausedBy = [plan.pins.runId];
   const pause = planFor(observation).steps.find(({ id }) => id === 'pause-remediators');
   assert.equal(pause?.changes[0]?.from, 'already paused by this run');
+});
+
+test('the title names the paused objects, and the description that released digests cover is unchanged', () => {
+  const observation = addressChanged();
+  const [check] = knownValue(observation.remediators);
+  for (const kind of ['MachineHealthCheck', 'NodeHealthCheck'] as const) {
+    check!.kind = kind;
+    const plan = planFor(observation);
+    assert.equal(titleOf(plan, 'pause-remediators'), `Pause ${kind}s`);
+    assert.equal(titleOf(plan, 'resume-remediators'), `Resume ${kind}s`);
+    assert.match(plan.steps.find(({ id }) => id === 'pause-remediators')!.sentence, /^Pause health checks /);
+  }
 });
 
 test('remediators of worker nodes are not paused', () => {
