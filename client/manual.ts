@@ -69,12 +69,26 @@ function rowsOf(page: string, text: string): Topic[] {
   );
 }
 
-/** A finding and a refusal can share a name. Ignores case, spaces and a leading `cpr` or `a`. */
+/**
+ * Several topics can share a name, such as a finding and a refusal. A whole page comes first, because it is the guide
+ * to its subject. Ignores case, spaces, a leading `cpr` or `a`, and the plural of a page's name.
+ */
 export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   const named = (name: string) => manual.filter((topic) => sameKey(topic, name));
-  const found = ['', 'cpr ', 'a '].map((before) => named(`${before}${wanted}`));
+  const command = named(`cpr ${wanted}`);
+  // `report` is the command, although there is a page about reports.
+  const plural = command.length > 0 ? [] : named(`${wanted}s`).filter(({ isPage }) => isPage);
+  const exact = [...named(wanted), ...plural].toSorted((one, other) => rankOf(one) - rankOf(other));
+  const found = [exact, command, named(`a ${wanted}`)];
   const stored = manual.filter((topic) => definesStoredName(topic, wanted));
   return [...found, stored].find(({ length }) => length > 0) ?? rowsAbout(manual, wanted);
+}
+
+const developerPages = new Set(['architecture', 'performance', 'testing']);
+
+function rankOf({ isPage, page }: Topic): number {
+  if (isPage) return 0;
+  return developerPages.has(page) ? 2 : 1;
 }
 
 /** Codes, step IDs, faults and inventory keys are defined in tables. Returns each table's header and matching rows. */

@@ -79,6 +79,14 @@ describe('cpr explain', () => {
     assert.match((await cpr('explain etcdrecovery')).out, /^EtcdRecovery\n/);
   });
 
+  it('opens with the guide if headings of other pages have the same name', () => {
+    for (const [topic, page] of Object.entries({ rescue: 'rescue', backup: 'backups', backups: 'backups' })) {
+      const [first] = findTopics(manual, topic);
+      assert.deepEqual([first?.page, first?.isPage], [page, true]);
+    }
+    assert.equal(findTopics(manual, 'report')[0]?.name, 'cpr report');
+  });
+
   it('finds a topic such as "A must-gather" without its article', async () => {
     for (const topic of ['must-gather', 'practice cluster'])
       assert.match((await cpr(`explain ${topic}`)).out, new RegExp(`^A ${topic}`));
