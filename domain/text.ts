@@ -48,6 +48,28 @@ export function cutMiddle(text: string, length: number): string {
   return `${text.slice(0, head)}…${text.slice(text.length - (length - head - 1))}`;
 }
 
+/** The longest word that fits beside a label on a screen of 80 columns. */
+const LONGEST_WORD = 69;
+
+/**
+ * Shortens an error for display, without cutting a host, port or ordinary word in two. Long words are shortened first,
+ * because they cannot be wrapped. If the text is still too long, words are removed from its middle.
+ */
+export function abridge(error: string, length: number): string {
+  const text = error.replaceAll(/\S+/g, (word) => (word.length > LONGEST_WORD ? abridgeWord(word) : word));
+  if (text.length <= length) return text;
+  const [head, tail] = [text.slice(0, length / 2), text.slice(-length / 2)];
+  return `${head.replace(/ \S*$/, '')} … ${tail.replace(/^\S* /, '')}`;
+}
+
+/** A URL keeps its host and port, and as many of the last parts of its path as fit. */
+function abridgeWord(word: string): string {
+  const [origin] = /^\S{0,20}?:\/\/[^/]{1,260}\//.exec(word) ?? [];
+  if (origin === undefined) return cutMiddle(word, LONGEST_WORD);
+  const end = word.slice(word.length - Math.max(0, LONGEST_WORD - origin.length - 1));
+  return `${origin}…${end.slice(Math.max(0, end.indexOf('/')))}`;
+}
+
 /** Fills lines up to `width`. `indent` starts each line after the first. A word is never split. */
 export function wrapWords(
   [first = '', ...words]: string[],

@@ -130,10 +130,20 @@ function rankOf(difference: Difference, master: MasterObservation, faults: Findi
   );
   const words = new Set(said.match(/[\w/~.:-]*[\w~]/g)?.flatMap((word) => word.split(':').concat(word)));
   if (namesOf(difference).some((name) => words.has(name))) return ranks.named;
+  if (isTouchedCredential(difference) && !aboutCredentials.test(said)) return ranks.other;
   const concerns = (finding: Finding) =>
     programsOf(difference).some((program) => blames(finding, program, master));
   if (causes.some(concerns)) return ranks.ofCause;
   return faults.some(concerns) ? ranks.ofEffect : ranks.other;
+}
+
+const aboutCredentials =
+  /x509|tls|certificate|credential|authenticat|unauthorized|\bkey\b|\bPEM\b|kubeconfig/i;
+
+/** Only the time of the file is known, and every renewal changes that. */
+function isTouchedCredential(difference: Difference): boolean {
+  if (difference.kind !== 'file' || difference.baseline) return false;
+  return difference.role === 'credential' || difference.role === 'kubeconfig';
 }
 
 function namesOf(difference: Difference): string[] {

@@ -10,29 +10,40 @@ const SHORT_DIFF_LINES = 3;
 /** The width that `labeled` leaves for a command, minus the diff sign and a space. */
 const DIFF_WIDTH = PAGE_WIDTH - 15;
 
+/** Without a record, changes are inferred from the times of files, so their absence is not certain. */
+export const noChanges = 'No changed files or packages were found.';
+
 /**
- * Shows the changes that are related to the fault, with the start of each diff. If none is related, shows the
- * latest changes. With `wide`, shows every change in full.
+ * Shows the changes that are related to the fault, with the start of each diff. If none is related and `withClues` is
+ * set, shows the latest changes that might matter. With `wide`, shows every change in full.
  */
-export function renderChanges({ changes, recordErrors = [] }: ChangeReport, view: View): string {
+export function renderChanges(
+  { changes, recordErrors = [] }: ChangeReport,
+  view: View,
+  withClues = true,
+): string {
   const notes = recordErrors.map(
     ({ node, error }) => `The configuration of ${node} could not be recorded: ${withPeriod(error)}`,
   );
   return joinNonEmpty([
-    changes ? renderList(changes, view) : '',
+    changes ? renderList(changes, view, withClues) : '',
     ...notes.map((note) => labeled('Note', note, view.style)),
   ]);
 }
 
-function renderList(changes: WhatChanged, view: View): string {
-  const { items, advice = '' } = changes;
-  const related = items.filter((item) => item.related);
-  const shown = view.wide ? items : (related.length > 0 ? related : items).slice(0, SHORT_CHANGES);
+function renderList(changes: WhatChanged, view: View, withClues: boolean): string {
+  const { items, masters, advice = '' } = changes;
+  const shown = view.wide ? items : mostRelevant(items, withClues);
+  // That nothing has changed is a clue too, if a record proves it. So is a record that cannot be used.
+  const hasRecord = masters.some(({ record, incomplete }) => record.state !== 'absent' || incomplete);
+  if (shown.length === 0 && !view.wide && !(withClues && hasRecord)) return '';
   const more = items.length - shown.length;
   const summary = joinNonEmpty(
     [
-      items.length === 0 ? 'No changed files or packages.' : '',
-      more > 0 ? `${plural(more, 'more change')} not shown.` : '',
+      items.length === 0 ? noChanges : '',
+      more > 0
+        ? `Add -o wide for ${plural(more, shown.length > 0 ? 'more change' : 'unrelated change')}.`
+        : '',
       ...describeSources(changes, view),
       advice,
     ],
@@ -44,6 +55,20 @@ function renderList(changes: WhatChanged, view: View): string {
     ),
     labeled(shown.length === 0 ? 'Changed' : '', summary, view.style),
   ]);
+}
+
+function mostRelevant(items: Change[], withClues: boolean): Change[] {
+  const related = items.filter((item) => item.related);
+  return (related.length === 0 && withClues ? items.filter(isClue) : related).slice(0, SHORT_CHANGES);
+}
+
+/**
+ * Installing a node or renewing its certificates gives many files a new time. A time alone therefore counts only for
+ * a manifest, which takes effect as soon as it is written.
+ */
+function isClue(change: Change): boolean {
+  if (change.kind !== 'file') return true;
+  return change.baseline ? change.diff?.length !== 0 : change.role === 'manifest';
 }
 
 export function describeSources(
@@ -60,7 +85,9 @@ export function describeSources(
         ? `The record on ${node} is from ${formatTime(record.at, now)}.`
         : '';
     }),
-    isExplained && without.length > 0 ? `No configuration is recorded on ${listOf(without)}.` : '',
+    isExplained && without.length > 0
+      ? `No configuration is recorded on ${listOf(without)}, so an edit made right after the installation, or long ago, may be missing.`
+      : '',
   ];
 }
 

@@ -1,32 +1,43 @@
+import { isAboutConnection } from '../../../domain/cluster/host/error-classes.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
-import { cutMiddle } from '../../../domain/text.ts';
+import { abridge } from '../../../domain/text.ts';
 import { labeled, type Style } from '../../render/text.ts';
 
 /** The maximum length of an error, which is about five lines of output. */
 const ERROR_LENGTH = 330;
 
-/** Masters often log the same error, so errors that end alike are shown once. */
-export function distinctErrors(finding: Finding | undefined): string[] {
-  const distinct = Map.groupBy(finding?.errors ?? [], ({ fact }) => fact.replaceAll(/\d+/g, '').slice(-40));
-  return [...distinct.values()].map(([error]) => error!.fact);
-}
+const trailingFields = /( \w+="[^"]*")+$/;
+const periodicRequest = /\b(will|may) retry\b|\bleases?\b|\block\b|leaderelection|failed to watch/i;
 
-export function renderErrors(finding: Finding | undefined, count: number, style: Style): string {
-  return distinctErrors(finding)
-    .slice(0, count)
-    .map((error) => labeled('Error', shortened(error), style))
-    .join('\n');
+/** Every client of the API logs these during any outage, so they do not tell one cause from another. */
+function isRoutine(error: string): boolean {
+  if (error.includes('failed calling webhook')) return false;
+  // Go puts the reason last. Earlier parts may mention a timeout that is only a parameter of the request.
+  return periodicRequest.test(error) && isAboutConnection(error.split(': ').at(-1)!);
 }
 
 /**
- * Shortens an error to fit the screen. Paths and IDs are shortened first, because a word that is longer than
- * a line cannot be wrapped. If the error is still too long, its trailing key="value" fields are removed, and
- * then its middle.
+ * The errors worth quoting for a cause. A routine error is quoted only if the cause has no better one. If the cause
+ * has no errors, those of its first effect are used.
  */
-function shortened(error: string): string {
-  const whole = error.replaceAll(/\S{70,}/g, (word) => cutMiddle(word, 68));
-  const text = whole.length <= ERROR_LENGTH ? whole : whole.replace(/( \w+="[^"]*")+$/, '');
-  if (text.length <= ERROR_LENGTH) return text;
-  const [head, tail] = [text.slice(0, ERROR_LENGTH / 2), text.slice(-ERROR_LENGTH / 2)];
-  return `${head.replace(/ \S*$/, '')} … ${tail.replace(/^\S* /, '')}`;
+export function errorsOf(cause: Finding, effects: readonly Finding[] = []): string[] {
+  const own = distinctErrors(cause);
+  const effect = !cause.errors && effects.find(({ errors }) => errors);
+  const specific = (effect ? distinctErrors(effect) : own).filter((error) => !isRoutine(error));
+  return specific.length > 0 ? specific : own.slice(0, 1);
+}
+
+/** Masters often log the same error, so errors that end alike are shown once. A NodeNotReady event adds nothing. */
+function distinctErrors({ errors = [] }: Finding): string[] {
+  const facts = errors.map(({ fact }) => fact).filter((fact) => !fact.startsWith('event NodeNotReady '));
+  const distinct = Map.groupBy(facts, (fact) => fact.replaceAll(/\d+/g, '').slice(-40));
+  return [...distinct.values()].map(([fact]) => fact!);
+}
+
+/** A long error loses its trailing key="value" fields before its middle. */
+export function renderErrors(errors: readonly string[], style: Style): string {
+  return errors
+    .map((error) => (error.length <= ERROR_LENGTH ? error : error.replace(trailingFields, '')))
+    .map((error) => labeled('Error', abridge(error, ERROR_LENGTH), style))
+    .join('\n');
 }

@@ -7,19 +7,18 @@ import {
   hasAdviceReplaced,
 } from '../../../domain/diagnosis/during-run.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
-import type { Check } from '../../../domain/diagnosis/overview/checks.ts';
 import { commandOf } from '../../../domain/pages/next-steps.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { runbookNamed, runbooks } from '../../../domain/runbooks/index.ts';
-import { cutMiddle, sizeOf } from '../../../domain/text.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { pausedLine } from '../../render/pause.ts';
-import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, plural, type Style, wrap } from '../../render/text.ts';
-import { formatTime, withLocalTimes } from '../../render/time.ts';
+import { joinNonEmpty, labeled, oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
+import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderChanges } from './render-changes.ts';
 import { renderDifferences } from './render-differences.ts';
-import { renderErrors } from './render-errors.ts';
+import { errorsOf, renderErrors } from './render-errors.ts';
+import { renderChecks, renderEvidence } from './render-evidence.ts';
 
 /** For a must-gather, `cluster` is the path. */
 type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } };
@@ -28,7 +27,6 @@ type DisplayedResult = HealthCheckResult & { mustGather?: { damage: string[] } }
 export function renderHealth(diagnosis: DisplayedResult, view: View): string {
   const result = { ...diagnosis, findings: diagnosis.findings.map((finding) => inLocalTime(finding, view)) };
   const causes = result.findings.filter(isCause);
-  const notes = causes.filter(({ severity }) => severity === 'info');
   const faults = causes.filter(({ severity }) => severity !== 'info');
   const first = primaryFault(result, faults);
   const others = faults.filter((fault) => fault !== first);
@@ -38,8 +36,8 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
     first ? renderCause(first, result, view.style) : '',
     ...renderChangesAndFix(result, first, view),
     renderOthers(result, others, view),
-    notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
-    renderChecks(result, view),
+    renderNotes(causes, first, view),
+    needsInvestigation(result, first, view) ? renderChecks(result, view) : '',
     labeled(
       'Partial',
       hasTimedOut(result.cost)
@@ -53,11 +51,29 @@ export function renderHealth(diagnosis: DisplayedResult, view: View): string {
   return joinNonEmpty(blocks, '\n\n');
 }
 
+/** If a runbook repairs the cause, the reader needs its command, and no further clues. */
+function needsInvestigation(
+  { mustGather }: DisplayedResult,
+  first: Finding | undefined,
+  { wide }: View,
+): boolean {
+  return wide || mustGather !== undefined || !first || 'page' in first.remedy;
+}
+
+/** Advice about backups can wait until the fault is repaired. */
+function renderNotes(causes: Finding[], first: Finding | undefined, { wide, style }: View): string {
+  return causes
+    .filter(({ severity, code }) => severity === 'info' && (wide || !first || code !== 'NoRecentSnapshot'))
+    .map((note) => labeled('Note', note.sentence, style, [explain(note)]))
+    .join('\n');
+}
+
 /** Changes that are unrelated to the cause must not push the fix off the first screen. */
 function renderChangesAndFix(result: DisplayedResult, first: Finding | undefined, view: View): string[] {
   // Differences are more informative than modification times, so they replace the list of changes.
   const differences = first ? renderDifferences(first, view) : '';
-  const changes = differences && !view.wide ? '' : renderChanges(result, view);
+  const changes =
+    differences && !view.wide ? '' : renderChanges(result, view, needsInvestigation(result, first, view));
   const fix = first && !view.isRepairNext ? renderFix(result, first, view) : '';
   return [
     differences,
@@ -100,18 +116,17 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
   return joinNonEmpty([
     labeled('Cause', sentence, style),
-    renderErrors(
-      [first, ...elsewhere].find(({ errors }) => errors),
-      2,
-      style,
-    ),
+    renderErrors(errorsOf(first, elsewhere).slice(0, 2), style),
     labeled('Effects', effectsOf(first, elsewhere), style),
     labeled('Ruled out', joinAsSentence(working, ', '), style),
   ]);
 }
 
 export function effectsOf({ consequences = [] }: Finding, elsewhere: Finding[]): string {
-  return joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; ');
+  // That a component logs errors goes without saying if something worse has happened.
+  const worse = elsewhere.filter(({ code }) => code !== 'ComponentErrors');
+  const shown = consequences.length + worse.length > 0 ? worse : elsewhere;
+  return joinAsSentence([...consequences, ...headlinesOf(shown)], '; ');
 }
 
 function joinAsSentence(parts: readonly string[], between: string): string {
@@ -187,7 +202,7 @@ function renderOthers(result: DisplayedResult, others: Finding[], { style, isRep
           style,
           hidesCommand(findings) ? [] : [command],
         ),
-        renderErrors(findings[0], 1, style),
+        renderErrors(errorsOf(findings[0]!).slice(0, 1), style),
       ]),
     )
     .join('\n');
@@ -233,58 +248,4 @@ function renderPaused(
   return labeled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
     `cpr resume ${cluster} --reason '…'`,
   ]);
-}
-
-/** Counts the checks that passed, and names the others. With `wide`, names all of them. */
-function renderChecks({ checks = [], verdict }: HealthCheckResult, { style, wide }: View): string {
-  if (checks.length === 0) return '';
-  const withStatus = (wanted: Check['status']) => checks.filter(({ status }) => status === wanted);
-  const [passed, failed, unknown] = [withStatus('pass'), withStatus('fail'), withStatus('unknown')];
-  // If the cluster has a fault, that usually explains the unknown checks, so their reasons are omitted.
-  const byReason = Map.groupBy(unknown, ({ reason = '' }) =>
-    verdict === 'unhealthy' && !wide ? '' : ` (${cutMiddle(reason, 120)})`,
-  );
-  const passedNames = wide && passed.length > 0 ? `: ${namesOf(passed)}` : '';
-  const sentences = [
-    `${passed.length} of ${checks.length} passed${passedNames}.`,
-    ...(failed.length > 0 ? [`Failed: ${namesOf(failed)}.`] : []),
-    ...[...byReason].map(([reason, same]) => `Unknown${reason}: ${namesOf(same)}.`),
-  ];
-  return labeled('Checks', sentences.join(' '), style);
-}
-
-function namesOf(checks: Check[]): string {
-  return checks.map(({ name }) => name).join(', ');
-}
-
-function renderEvidence({ at, cost, findings }: HealthCheckResult, { now, style }: View): string {
-  const cut = cost.cutShort === undefined ? '' : ` The observation is incomplete: ${cost.cutShort}.`;
-  // A must-gather or a simulated cluster involves no API calls.
-  const apiUsage = cost.apiCalls === 0 ? '' : `: ${plural(cost.apiCalls, 'API call')}, ${sizeOf(cost.bytes)}`;
-  return [
-    style.dim(`Observed at ${formatTime(at, now)}${apiUsage}.${cut}`),
-    ...findings.map((finding) => renderFinding(finding, style)),
-  ].join('\n\n');
-}
-
-function renderFinding(
-  { code, node, severity, sentence, evidence, ruledOut = [] }: Finding,
-  style: Style,
-): string {
-  const where = node === undefined ? '' : ` on ${node}`;
-  return [
-    `${style.bold(`${code}${where}`)} (${severity})`,
-    wrap(sentence, '  '),
-    ...section(
-      'Evidence',
-      evidence.map(({ fact, source }) => `${fact} [${oneLine(source)}]`),
-      style,
-    ),
-    ...section('Ruled out', ruledOut, style),
-  ].join('\n');
-}
-
-function section(title: string, facts: readonly string[], style: Style): string[] {
-  if (facts.length === 0) return [];
-  return [style.dim(`  ${title}`), ...facts.map((fact) => wrap(fact, '    ', PAGE_WIDTH, '  - '))];
 }

@@ -6,8 +6,8 @@ import type { Change } from '../../../domain/diagnosis/what-changed.ts';
 import { evidenceTable } from '../../../domain/pages/parts.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { describeChange, describeSources } from '../../commands/diagnose/render-changes.ts';
-import { distinctErrors } from '../../commands/diagnose/render-errors.ts';
+import { describeChange, describeSources, noChanges } from '../../commands/diagnose/render-changes.ts';
+import { errorsOf } from '../../commands/diagnose/render-errors.ts';
 import { commandFor, effectsOf, primaryFault } from '../../commands/diagnose/render.ts';
 import type { StatusRow } from '../../commands/status/health.ts';
 import { readManual, type Topic } from '../../manual.ts';
@@ -34,7 +34,7 @@ export function findingSections(check: HealthCheckResult, row: StatusRow, now: n
     );
   return [first, ...faults.filter((fault) => fault !== first)].map((fault, index) => {
     const effects = check.findings.filter((one) => isCausedBy(one, fault));
-    const errors = distinctErrors([fault, ...effects].find((one) => one.errors)).slice(0, 2);
+    const errors = errorsOf(fault, effects).slice(0, 2);
     const evidence = evidenceTable(fault.evidence);
     const id = `finding-${index}`;
     return html`<section id="${id}" class="panel">
@@ -102,7 +102,7 @@ function changes({ changes: found }: HealthCheckResult, now: number): Content {
   const shown = found.items.filter(({ related }) => related).slice(0, SHOWN_CHANGES);
   const others = found.items.filter((one) => !shown.includes(one));
   return [
-    found.items.length === 0 && html`<p>No changed files or packages.</p>`,
+    found.items.length === 0 && html`<p>${noChanges}</p>`,
     shown.map(item),
     others.length > 0 &&
       folded('changes', plural(others.length, shown.length > 0 ? 'more change' : 'change'), others.map(item)),

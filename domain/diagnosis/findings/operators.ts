@@ -1,7 +1,7 @@
 import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
 import type { ClusterOperator } from '../../cluster/platform-view.ts';
 import { type Evidence, existing } from '../../cluster/reading.ts';
-import { cutMiddle, formatDuration, shortListOf } from '../../text.ts';
+import { abridge, formatDuration, shortListOf } from '../../text.ts';
 import {
   type DiagnosisContext,
   type FindingDefinition,
@@ -146,7 +146,7 @@ function degradedFinding(operators: ClusterOperator[], source: string): Occurren
       names.length === 0
         ? `the operator ${first.name} is degraded`
         : `${first.name} and ${names.length} more ${noun} are degraded`,
-    sentence: `the operator ${first.name} reports: ${cutMiddle(first.message, 330).replace(/\.$/, '')}${more}`,
+    sentence: `the operator ${first.name} reports: ${abridge(first.message, 330).replace(/\.$/, '')}${more}`,
     evidence: operatorFacts(operators, source),
     commands: [`oc describe clusteroperator ${first.name}`],
   };

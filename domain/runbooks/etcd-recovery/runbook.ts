@@ -24,7 +24,7 @@ export const etcdRecovery = defineRunbook({
   name: 'EtcdRecovery',
   title: 'Recover an etcd member',
   purpose:
-    'repairs or replaces this member. An etcd operator may also restart the other members, one at a time',
+    'repairs or replaces one etcd member. An etcd operator may also restart the other members, one at a time',
   refusals: etcdRefusals,
   healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,

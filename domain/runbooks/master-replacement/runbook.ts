@@ -15,7 +15,7 @@ const allSteps = platformNames.flatMap((platformName) => replacementOn({ platfor
 export const masterReplacement = defineRunbook({
   name: 'MasterReplacement',
   title: 'Replace a master',
-  purpose: 'removes its old etcd member, and adds a new machine in its place',
+  purpose: "removes a lost master's etcd member, and adds a new machine in its place",
   refusals: replacementRefusals,
   healthyRefusal: 'NoMasterLost',
   decide: decideReplacement,

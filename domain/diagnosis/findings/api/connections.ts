@@ -230,6 +230,8 @@ const toApiEndpoint = onEachMaster(({ master, kubelet }, { observation }) => {
   const areServersHealthy = masters.every(({ apiServer }) => valueOf(apiServer)?.healthy);
   if (!master.host || kubelet.standing !== 'healthy' || accepted !== 'unknown') return undefined;
   if (!areServersHealthy || !api.known || api.value.through || !isAboutConnection(detail)) return undefined;
+  // The API server has answered, and quotes a connection of its own, such as to a webhook.
+  if (detail.includes('Error from server')) return undefined;
   return {
     severity: 'warning',
     headline: `${master.name} cannot open new connections to the API`,

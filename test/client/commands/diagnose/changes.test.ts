@@ -53,6 +53,7 @@ const related = (fault: Break) =>
     .changes?.items.filter((item) => item.related)
     .map((item) => (item.kind === 'file' ? item.path : item.name));
 const unmounted: Break = (on) => on.exit('kube-apiserver', 'open /etc/audit.yaml: no such file or directory');
+const unexplained: Break = (on) => on.exit('kube-scheduler', 'failed');
 const view = { now: 0, wide: false, style: styleFor(false) };
 
 it('puts what the cause names first, and then the changes of its program', () => {
@@ -88,7 +89,7 @@ it('counts unrelated changes, and lists them in the wide output', () => {
   );
   assert.match(
     short,
-    /^Changed {4}master-0: \/etc\/audit.yaml modified at .*\n {13}- a: 1\n.*35 more changes not shown\.$/s,
+    /^Changed {4}master-0: \/etc\/audit.yaml modified at .*\n {13}- a: 1\n.*35 more changes\.$/s,
   );
   assert.match(wide, /swap changed from none to \/swap.img.*unrelated-29/s);
   assert.doesNotMatch(wide, /.{81}|hostname|Operators/);
@@ -107,10 +108,53 @@ it('does not advise reverting files that are unrelated to the cause', () => {
 
 it('shows the changes before the fix only if one of them is related to the cause', () => {
   const labels = (items: Change[]) =>
-    renderHealth({ ...healthCheck(diagnoseOutage(unmounted)), changes: { items, masters: [] } }, view).match(
-      /^(Changed|Fix)/gm,
-    );
+    renderHealth(
+      { ...healthCheck(diagnoseOutage(unexplained)), changes: { items, masters: [] } },
+      view,
+    ).match(/^(Changed|Fix)/gm);
   const { items } = report(unmounted).changes!;
   assert.deepEqual(labels(items), ['Changed', 'Fix']);
   assert.deepEqual(labels(items.filter((item) => !item.related)), ['Fix', 'Changed']);
+});
+
+function writtenAt(path: string, role: FileChange['role'], program: Program): FileChange {
+  const { diff: _diff, baseline: _baseline, ...written } = file(path, program);
+  return { ...written, role };
+}
+
+function screenWithoutRecord(fault: Break, files: FileChange[], wide = false): string {
+  const { observation } = observeOutage(fault);
+  knownValue(observation.masters[0]!.host!).changes = {
+    ...changes,
+    record: { state: 'absent' },
+    files,
+    packages: [],
+  };
+  const found = whatChanged({ ...observation, platformName: 'kubeadm' }, diagnoseOutage(fault));
+  return renderChanges(found, { ...view, wide });
+}
+
+it('without a record, does not list files that only have a new time, except for manifests', () => {
+  const files = [
+    writtenAt('/containerd.service', 'unit', 'runtime'),
+    writtenAt('/etcd.yaml', 'manifest', 'etcd'),
+  ];
+  assert.deepEqual(screenWithoutRecord(unexplained, files).match(/\/\S+/g), ['/etcd.yaml']);
+  assert.match(screenWithoutRecord(unexplained, files, true), /containerd\.service/);
+});
+
+it('without a record, does not claim that nothing has changed', () => {
+  assert.equal(screenWithoutRecord(unmounted, []), '');
+});
+
+it('suspects a rewritten certificate only if the error is about credentials', () => {
+  const files = [writtenAt('/server.crt', 'credential', 'etcd')];
+  assert.equal(
+    screenWithoutRecord((on) => on.exit('etcd', 'failed'), files),
+    '',
+  );
+  assert.match(
+    screenWithoutRecord((on) => on.exit('etcd', 'tls: bad key'), files),
+    /server\.crt/,
+  );
 });
