@@ -1,9 +1,11 @@
 import { type Command, CommanderError } from 'commander';
+import { listOf } from '../domain/text.ts';
 import type { Context, GlobalOptions, Io, KnownClusters } from './context.ts';
-import type { RunHandler } from './declare-command.ts';
+import { type RunHandler, subcommandNamed } from './declare-command.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from './failure.ts';
 import type { Gateway } from './gateway.ts';
+import { welcome } from './help.ts';
 import { findTopics, readManual } from './manual.ts';
 import { buildProgram } from './program.ts';
 import { describeTarget } from './render/temporal-target.ts';
@@ -21,6 +23,10 @@ export async function runCommandLine(
   io: Io,
   overrides: Overrides = {},
 ): Promise<ExitCode> {
+  if (argv.length === 0) {
+    io.out(welcome);
+    return exitCodes.done;
+  }
   let exitCode: ExitCode = exitCodes.done;
   let options: GlobalOptions = { output: detectOutputFormat(argv), color: !argv.includes('--no-color') };
   const run: RunHandler = async (command, handler) => {
@@ -34,13 +40,13 @@ export async function runCommandLine(
   };
   const program = redirectOutput(io, buildProgram(run));
   try {
-    await program.parseAsync(argv.length === 0 ? ['--help'] : argv, { from: 'user' });
+    await program.parseAsync(argv, { from: 'user' });
     return exitCode;
   } catch (error) {
     if (!(error instanceof CommanderError)) return printFailure(io, options, failureFrom(error));
     return error.exitCode === 0
       ? exitCodes.done
-      : printFailure(io, options, usageFailure(error, findCommandName(program, argv)));
+      : printFailure(io, options, usageFailure(error, selectedCommand(program)));
   }
 }
 
@@ -115,22 +121,37 @@ function redirectOutput(io: Io, command: Command): Command {
   return command;
 }
 
-function findCommandName(program: Command, argv: readonly string[]): string | undefined {
-  return argv.find((word) => program.commands.some((command) => command.name() === word));
+function usageFailure(error: CommanderError, command: Command): CommandFailure {
+  const help = `\`${pathOf(command)} --help\``;
+  const message = error.message.replace(/^error: /, '').trim();
+  const what = `${message.charAt(0).toUpperCase()}${message.slice(1)}`;
+  if (error.code !== 'commander.help' && error.code !== 'commander.unknownCommand')
+    return failure('BadUsage', { what, next: `Run ${help} for usage.` });
+  const names = command.commands.map((child) => child.name());
+  const listed = command.parent
+    ? `The commands of \`${pathOf(command)}\` are ${listOf(names)}. Run ${help} for usage.`
+    : `Run ${help} to list commands.`;
+  if (error.code === 'commander.help')
+    return failure('BadUsage', { what: 'No command specified.', next: listed });
+  // For `cpr restore`, `cpr snapshots restore` is a better suggestion than a name that is spelled similarly.
+  const [unknown = ''] = command.args;
+  const nested = command.commands.flatMap((child) => subcommandNamed(child, unknown) ?? []);
+  if (nested.length === 0) return failure('BadUsage', { what, next: listed });
+  const suggestions = nested.map((one) => `\`${pathOf(one)}\``).join(' or ');
+  return failure('BadUsage', {
+    what: `Unknown command '${unknown}'`,
+    next: `Did you mean ${suggestions}? ${listed}`,
+  });
 }
 
-function usageFailure(error: CommanderError, command: string | undefined): CommandFailure {
-  const message = error.message.replace(/^error: /, '').trim();
-  return failure('BadUsage', {
-    what:
-      error.code === 'commander.help'
-        ? 'No command specified.'
-        : `${message.charAt(0).toUpperCase()}${message.slice(1)}`,
-    next:
-      command === undefined || error.code === 'commander.unknownCommand'
-        ? 'Run `cpr --help` to list commands, or `cpr <command> --help` for usage.'
-        : `Run \`cpr ${command} --help\` for usage.`,
-  });
+/** The innermost command that was recognized before parsing failed. */
+function selectedCommand(command: Command): Command {
+  const child = subcommandNamed(command, command.args[0] ?? '');
+  return child ? selectedCommand(child) : command;
+}
+
+function pathOf(command: Command): string {
+  return command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
 }
 
 /** Runs before option parsing, so that parse errors also use the requested format. */

@@ -1,7 +1,8 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, type Help, InvalidArgumentError, Option } from 'commander';
 import { durationExamples, parseDuration } from '../worker/config/schema/duration.ts';
 import type { Context } from './context.ts';
 import type { ExitCode } from './exit-codes.ts';
+import { CommandsFirstHelp } from './help.ts';
 
 /** Returns the exit code, or nothing on success. */
 type Handler<Args extends unknown[]> = (context: Context, ...args: Args) => Promise<ExitCode | void>;
@@ -25,6 +26,11 @@ export class CprCommand extends Command {
     return new CprCommand(name, this.#run);
   }
 
+  override createHelp(): Help {
+    if (this.commands.length === 0) return super.createHelp();
+    return Object.assign(new CommandsFirstHelp(), this.configureHelp());
+  }
+
   /** Puts each description in a comment above its command, as kubectl does, so that examples fit 80 columns. */
   examples(...lines: [command: string, meaning: string][]): this {
     const blocks = lines.map(([command, meaning]) =>
@@ -37,6 +43,11 @@ export class CprCommand extends Command {
   handle<Args extends unknown[]>(handler: Handler<Args>): this {
     return this.action((...args: Args) => this.#run(this, (context) => handler(context, ...args)));
   }
+}
+
+/** Finds a subcommand by its name or an alias. */
+export function subcommandNamed(parent: Command, name: string): Command | undefined {
+  return parent.commands.find((command) => command.name() === name || command.aliases().includes(name));
 }
 
 /** An option such as `--timeout 60s`, parsed into milliseconds. */

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { version } from '../worker/version.ts';
+import { declareHelp, declareVersion } from './commands/about.ts';
 import { declareApprove } from './commands/approve/approve.ts';
 import { declareClean } from './commands/clean.ts';
 import { declareCompletion } from './commands/completion/completion.ts';
@@ -18,6 +19,7 @@ import { declarePractice } from './commands/practice/practice.ts';
 import { declareRecover } from './commands/recover/recover.ts';
 import { declareReport } from './commands/report.ts';
 import { declareRescue } from './commands/rescue/rescue.ts';
+import { declareRunbooks } from './commands/runbooks/runbooks.ts';
 import { declareRuns } from './commands/runs/runs.ts';
 import { declareSchedule } from './commands/schedule/schedule.ts';
 import { declareServe } from './commands/serve/serve.ts';
@@ -28,26 +30,25 @@ import { declareWatch } from './commands/watch/watch.ts';
 import { declareWorker } from './commands/worker/worker.ts';
 import { outputFormats } from './context.ts';
 import { CprCommand, type Declare, type RunHandler } from './declare-command.ts';
-import { exitCodeMeanings } from './exit-codes.ts';
+import { closingHelp, introduction } from './help.ts';
 
 const groups: [string, Declare[]][] = [
+  ['Start here:', [declareRescue, declareSetup, declareDemo]],
   [
-    'Recovery commands:',
+    'Diagnose and recover:',
     [
-      declareRescue,
+      declareStatus,
       declareDiagnose,
       declareRecover,
-      declareClean,
-      declareStatus,
-      declareRuns,
       declareWatch,
       declareReport,
+      declareRuns,
       declareGather,
-      declareExplain,
+      declareClean,
     ],
   ],
   [
-    'Approval and control commands:',
+    'Approve and control a recovery:',
     [
       declareApprove,
       declareReject,
@@ -59,29 +60,27 @@ const groups: [string, Declare[]][] = [
     ],
   ],
   [
-    'Administration commands:',
+    'Administer cpr:',
     [
       declareInstall,
-      declareSetup,
       declareDoctor,
+      declareSnapshots,
+      declareSchedule,
+      declareNotify,
       declareWorker,
       declareServe,
-      declareNotify,
-      declareSchedule,
-      declareSnapshots,
-      declareDev,
-      declareCompletion,
     ],
   ],
-  ['Demo and lab commands:', [declareDemo, declarePractice, declareLab]],
+  ['Practice and develop:', [declarePractice, declareDev, declareLab]],
+  ['Get help:', [declareExplain, declareRunbooks, declareHelp, declareVersion, declareCompletion]],
 ];
 
 export function buildProgram(run: RunHandler): Command {
   const program = new CprCommand('cpr', run)
-    .description('Recover broken OpenShift and kubeadm control planes with durable, human-approved runbooks.')
+    .description(introduction)
     .option(
       '--config <file>',
-      'Inventory file (default: CPR_CONFIG, ./clusters.yaml, ~/.config/…, a running lab)',
+      'Inventory file, which lists your clusters (default: CPR_CONFIG, or the first clusters.yaml that is found)',
     )
     .option('--profile <name>', 'Temporal profile, as in `temporal config` (default: TEMPORAL_PROFILE)')
     .option(
@@ -93,15 +92,10 @@ export function buildProgram(run: RunHandler): Command {
     .version(version(), '-V, --version', 'Show the version')
     .configureHelp({ showGlobalOptions: true })
     .showSuggestionAfterError()
-    .addHelpText('after', `\n${exitCodeHelp()}`);
+    .addHelpText('after', closingHelp);
   for (const [title, declarations] of groups) {
     program.commandsGroup(title);
     for (const declare of declarations) declare(program);
   }
   return program;
-}
-
-function exitCodeHelp(): string {
-  const lines = Object.entries(exitCodeMeanings).map(([code, meaning]) => `  ${code}  ${meaning}`);
-  return `Exit codes:\n${lines.join('\n')}\n\nUse "cpr <command> --help" for more information about a command.\nUse "cpr explain commands" for the command guide.`;
 }

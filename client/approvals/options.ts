@@ -28,7 +28,7 @@ export function addStatementOptions(command: CprCommand, who: string): CprComman
     .option('--print', 'Print JSON to paste into the Temporal Web UI instead of sending it')
     .option(
       '--from <file>',
-      'Like --print, but without Temporal: complete and sign JSON copied from the Web UI (- for stdin)',
+      'Read the JSON that you copied from the Web UI from this file (- for stdin), and print it completed and signed. This needs no connection to Temporal',
     );
 }
 

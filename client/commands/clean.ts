@@ -7,7 +7,7 @@ export const declareClean: Declare = (parent) => {
     .command('clean')
     .summary('Clean up after a terminated run')
     .description(
-      'Start the Cleanup runbook to remove the leftovers of a terminated run: temporary overrides, paused remediators, temporary credentials, partially written files, and run directories with no recorded outcome.\n\nThe runbook plans one step for each leftover and waits for approval. Backups are kept. Unhealthy nodes are not changed: run `cpr recover` first.',
+      'Start the Cleanup runbook to remove the leftovers of a terminated run: temporary overrides, paused MachineHealthChecks and NodeHealthChecks, temporary credentials, partially written files, and run directories with no recorded outcome.\n\nThe runbook plans one step for each leftover and waits for approval. Backups are kept. Unhealthy nodes are not changed: run `cpr recover` first.',
     )
     .argument('<cluster>', 'Cluster name from the inventory');
   addStartOptions(command, 'Master to clean up (default: the only master with leftovers)')

@@ -29,7 +29,7 @@ describe('errors', () => {
 
   it('for invalid usage point to the help of the intended command', async () => {
     for (const command of ['schedule', 'diagnose', 'report'])
-      assert.match((await cpr(command)).err, new RegExp(`Next +Run \`cpr ${command} --help\` for usage`));
+      assert.match((await cpr(command)).err, new RegExp(`Run \`cpr ${command} --help\` for usage`));
     assert.match((await cpr('dignose lab')).err, /`cpr --help` to list commands/);
   });
 

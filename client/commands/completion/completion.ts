@@ -1,6 +1,6 @@
 import { Argument, type Command, Option } from 'commander';
 import type { Context, KnownClusters } from '../../context.ts';
-import type { Declare } from '../../declare-command.ts';
+import { type Declare, subcommandNamed } from '../../declare-command.ts';
 
 /**
  * Each script passes the words up to the cursor, one per line, to the hidden option `--words`. The candidates therefore
@@ -75,7 +75,7 @@ function positionAfter(program: Command, words: string[]): Position {
   // bash splits `--option=value` into three words.
   for (const word of words.filter((each) => each !== '=')) {
     const { command, option } = position;
-    const child = command.commands.find((each) => each.name() === word);
+    const child = subcommandNamed(command, word);
     position.option = undefined;
     if (option?.long === '--config') position.config = word;
     else if (option) continue;

@@ -6,7 +6,7 @@ import type { DemoOptions } from './run-demo.ts';
 export const declareDemo: Declare = (parent) => {
   parent
     .command('demo')
-    .summary('Run a demo recovery on this machine')
+    .summary('Break and recover a demo cluster on this machine')
     .description(
       'Run a complete recovery on this machine. The real control plane needs Debian or Ubuntu, and root. Elsewhere, the demo says so and uses a simulated one.\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.\n\nWith --platform kubeadm, it installs a single-node cluster with kubeadm, lets its certificates expire, and renews them.\n\nWith --fault, it shows another fault and its runbook. `cpr practice faults` lists them.',
     )

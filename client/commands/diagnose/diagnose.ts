@@ -25,7 +25,7 @@ export const declareDiagnose: Declare = (parent) => {
     .addOption(
       durationOption(
         '--timeout <duration>',
-        'Show a partial result after this time. Over SSH, a longer time also raises the limits for slow masters',
+        'Stop after this time and show a partial result. With an ssh:// target, a longer time also gives slow masters longer to respond',
         `${DIAGNOSIS_MINUTES}m`,
       ),
     );

@@ -31,13 +31,13 @@ export interface RescueOptions
 export function addSshOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('SSH options (as in ssh):')
-    .option('-i, --identity <file>', 'Private key', (file: string, files?: string[]) => [
+    .option('-i, --identity <file>', 'Private key to log in with', (file: string, files?: string[]) => [
       ...(files ?? []),
       file,
     ])
-    .option('-F, --ssh-config <file>', 'Configuration file (default: ~/.ssh/config)')
-    .option('-J, --jump <host>', 'Jump host')
-    .option('-p, --port <port>', 'Port', (value) => String(parsePort(value)))
+    .option('-F, --ssh-config <file>', 'SSH configuration file (default: ~/.ssh/config)')
+    .option('-J, --jump <host>', 'Jump host through which to reach the masters')
+    .option('-p, --port <port>', 'SSH port of the masters', (value) => String(parsePort(value)))
     .optionsGroup('Options:');
 }
 
@@ -49,7 +49,7 @@ export function addRebuildOptions(command: CprCommand): CprCommand {
     .addOption(
       new Option(
         '--from <backup>',
-        'Backup file, or the directory or s3://bucket/prefix that has it',
+        'Backup to rebuild from: its file, or the directory or s3://bucket/prefix that contains it',
       ).conflicts([...repairOptions, 'replace', 'saveKubeconfig']),
     )
     .option('--backup-key <file>', "The backup's private key, which stays on this machine")

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { type Declare, durationOption } from '../../declare-command.ts';
+import { type CprCommand, type Declare, durationOption } from '../../declare-command.ts';
 import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { addDifferenceOptions } from '../recover/difference-options.ts';
 import { addReplaceOptions } from '../recover/replace-options.ts';
@@ -9,56 +9,30 @@ import { addRebuildOptions, addSshOptions, type RescueOptions, resolutions } fro
 export const declareRescue: Declare = (parent) => {
   const command = parent
     .command('rescue')
-    .summary('Repair a cluster with only SSH access')
+    .summary('Repair a broken cluster now, with only SSH access')
     .description(
-      'Diagnose and repair a cluster that is not set up for cpr. This needs only SSH and sudo on the masters: no inventory, kubeconfig, working API or Temporal server.\n\nThe command finds the other masters, diagnoses the cluster, shows a plan and asks for approval. It repairs one fault after another, until the cluster is healthy or no runbook applies. After an interruption, run the same command to resume.',
+      'Diagnose and repair a cluster that is not set up for cpr. You need only SSH access and sudo on the masters. You do not need an inventory, a kubeconfig, a working API or a Temporal server.\n\nThe command finds the other masters, diagnoses the cluster, shows a plan and asks for approval. It repairs one fault after another, until the cluster is healthy or no runbook applies. After an interruption, run the same command to resume.\n\nMost rescues need only the common options and the SSH options.\nSee `cpr explain rescue` for the guide.',
     )
-    .argument('[hosts...]', 'One or more masters, as [user@]host')
-    .option('--local', 'Use this machine, which is a master')
-    .addOption(
-      new Option('--dry-run', 'Show the next plan and its digest, and change nothing').conflicts([
-        'digest',
-        'resolve',
-        'takeOver',
-        'saveKubeconfig',
-      ]),
-    )
-    .option('--digest <hex>', 'Approve the plan of an earlier --dry-run without prompting')
-    .addOption(
-      new Option('--resolve <action>', 'What to do with a failed step or an interrupted repair').choices(
-        resolutions,
-      ),
-    )
-    .option('--take-over', 'Take over the stale lock of another recovery')
-    .option('--save-kubeconfig <file>', 'Only save an admin kubeconfig from the masters')
-    .option('--prepare', 'Only download the Temporal server that a repair needs, for later use offline')
-    .option('--name <cluster>', 'Name for the cluster (default: from its kubeconfig)')
-    .option('--runbook <name>', 'Runbook for the first repair (default: based on the diagnosis)')
-    .option('--node <name>', 'Node for the first repair (default: the affected node)')
-    .option(
-      '--break-glass',
-      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin',
-    )
-    .addOption(
-      durationOption(
-        '--confirmation-wait <duration>',
-        'How long an etcd fault must last before a plan is made (default: 2m to 10m)',
-        undefined,
-        '10s',
-      ),
-    )
-    .addOption(
-      durationOption(
-        '--timeout <duration>',
-        'Time limit of a diagnosis. For slow masters, raise it: the other limits grow with it',
-        `${DIAGNOSIS_MINUTES}m`,
-      ),
-    );
-  addRebuildOptions(addDifferenceOptions(addRestoreOptions(addReplaceOptions(addSshOptions(command)))))
+    .argument('[hosts...]', 'One or more masters, as [user@]host');
+  for (const addGroup of [
+    addCommonOptions,
+    addSshOptions,
+    addUnattendedOptions,
+    addRepairOptions,
+    addReplaceOptions,
+    addRestoreOptions,
+    addDifferenceOptions,
+    addRebuildOptions,
+    addOtherOptions,
+  ])
+    addGroup(command);
+  command
     .examples(
       ['cpr rescue ubuntu@10.0.0.11', 'Repair the cluster that this master belongs to'],
       ['cpr rescue -i ~/.ssh/prod -J bastion core@master-0', 'Use a key and a jump host'],
       ['cpr rescue --local', 'Run on the master itself'],
+      ['cpr rescue master-0 --dry-run', 'Show the plan and its digest, and change nothing'],
+      ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Approve exactly that plan, without a prompt'],
       [
         'cpr rescue master-0 --replace master-2 --with new-host',
         'Replace a dead master with a blank machine',
@@ -68,8 +42,6 @@ export const declareRescue: Declare = (parent) => {
         'Rebuild the control plane after losing every master',
       ],
       ['cpr rescue --prepare', 'Before an outage, download what a repair needs'],
-      ['cpr rescue master-0 --dry-run', 'In a script, show the plan first'],
-      ['cpr rescue master-0 --digest 3f9a0b12c4d5', 'Then approve exactly that plan'],
     )
     .handle(async (context, hosts: string[], options: RescueOptions) => {
       if (options.prepare) return (await import('./prepare.ts')).prepareRescue(context, hosts);
@@ -77,3 +49,67 @@ export const declareRescue: Declare = (parent) => {
       return runRescue(context, hosts, options);
     });
 };
+
+function addCommonOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup('Common options:')
+    .addOption(
+      new Option('--dry-run', 'Show the next plan and its digest, and change nothing').conflicts([
+        'digest',
+        'resolve',
+        'takeOver',
+        'saveKubeconfig',
+      ]),
+    )
+    .option('--local', 'Rescue the cluster of this machine, which must be one of its masters')
+    .addOption(
+      durationOption(
+        '--timeout <duration>',
+        'Time limit of each diagnosis. Raise it if the masters are slow, which also raises the other time limits',
+        `${DIAGNOSIS_MINUTES}m`,
+      ),
+    );
+}
+
+function addUnattendedOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup('Options for scripts and interrupted repairs:')
+    .option('--digest <hex>', 'Approve the plan of an earlier --dry-run without prompting')
+    .addOption(
+      new Option('--resolve <action>', 'What to do with a failed step or an interrupted repair').choices(
+        resolutions,
+      ),
+    )
+    .option('--take-over', 'Take over the stale lock that another recovery left on the masters');
+}
+
+function addRepairOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup('Options that change the choice of repair:')
+    .option('--runbook <name>', 'Runbook for the first repair (default: based on the diagnosis)')
+    .option('--node <name>', 'Node for the first repair (default: the affected node)')
+    .option(
+      '--break-glass',
+      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin',
+    )
+    .addOption(
+      durationOption(
+        '--confirmation-wait <duration>',
+        'How long an etcd fault must last before a plan is made (default: 2m to 10m, depending on the fault)',
+        undefined,
+        '10s',
+      ),
+    );
+}
+
+function addOtherOptions(command: CprCommand): CprCommand {
+  return command
+    .optionsGroup('Other options:')
+    .option('--name <cluster>', 'Name for the cluster (default: from its kubeconfig)')
+    .option(
+      '--save-kubeconfig <file>',
+      'Save an admin kubeconfig from the masters to this file, and repair nothing',
+    )
+    .option('--prepare', 'Only download the Temporal server that a repair needs, for later use offline')
+    .helpOption('-h, --help', 'Show help');
+}

@@ -20,34 +20,40 @@ function asWritten(duration: string): string {
 export const declareSetup: Declare = (parent) => {
   parent
     .command('setup')
-    .summary('Set up or update access to a cluster')
+    .summary('Set up health checks, backups and access for a healthy cluster')
     .description(
       "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the platform (OpenShift or kubeadm) and the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check. It also offers to schedule etcd backups, to create their encryption key, and to record the masters' configuration.\n\nRun it again to apply changes or to continue after an interruption.",
     )
     .argument('<cluster>', 'Name for the cluster, such as prod-eu-1')
+    .optionsGroup('Access options:')
     .option('--kubeconfig <file>', 'Admin kubeconfig (default: KUBECONFIG, ~/.kube/config)')
     .option('--context <name>', 'Kubeconfig context (default: the current context)')
     .option('--identity <file>', 'SSH private key for the masters (default: chosen by ssh)')
     .option('--user <name>', 'SSH user with sudo access on the masters (default: core)')
     .option('--jump <host>', 'Jump host for the masters, as in `ssh -J`')
-    .addOption(everyOption())
+    .optionsGroup('Backup options:')
     .option(
       '--backup-every <duration>',
-      'Schedule etcd backups, such as every 6h (default: ask, or keep the setting)',
+      'Schedule etcd backups at this interval, such as 6h (default: keep the current interval, or ask)',
       asWritten,
     )
     .option(
       '--backup-key <key>',
-      'age public key or key file for encrypting backups and snapshot copies; a missing file is created (default: the current key, or ./<cluster>.age-key)',
+      'Key that encrypts backups: an age public key, or a key file, which is created if it does not exist (default: the current key, or ./<cluster>.age-key)',
     )
     .option('--new-backup-key', 'Allow creating a key although the cluster may already have backups')
     .option('--backup-bucket <url>', 'Store backups in s3://BUCKET/PREFIX (default: keep the setting)')
-    .option('--s3-endpoint <url>', 'Server of that bucket (default: AWS_ENDPOINT_URL, or Amazon S3)')
-    .option('--s3-region <name>', 'Region of that bucket')
+    .option(
+      '--s3-endpoint <url>',
+      'S3 endpoint of the backup bucket (default: AWS_ENDPOINT_URL, or Amazon S3)',
+    )
+    .option('--s3-region <name>', 'Region of the backup bucket')
     .option(
       '--s3-credentials <file>',
-      "AWS credentials file for that bucket (default: the worker's environment)",
+      "AWS credentials file for the backup bucket (default: the worker's environment)",
     )
+    .optionsGroup('Options:')
+    .addOption(everyOption())
     .option(
       '--record-configuration',
       "Record each master's last known good configuration (default: ask for a new cluster, or keep the setting)",
@@ -56,7 +62,7 @@ export const declareSetup: Declare = (parent) => {
     .option('--yes', 'Do not prompt for confirmation')
     .option(
       '--remove',
-      'Remove everything that setup created, except backups, their key and recorded configuration; refused while a recovery or temporary override is active',
+      'Remove what setup created, but keep the backups, their key and the recorded configuration. This is refused during a recovery or a temporary override',
     )
     .examples(
       ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'Set up a cluster'],

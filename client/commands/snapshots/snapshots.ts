@@ -8,6 +8,7 @@ import type { DecryptOptions } from './save.ts';
 export const declareSnapshots: Declare = (parent) => {
   const snapshots = parent
     .command('snapshots')
+    .aliases(['backup', 'backups'])
     .summary('Take, list and restore etcd backups')
     .description(
       'Manage encrypted etcd backups, and the snapshot copies that are made before an etcd member is replaced.\n\n`list`, `verify`, `fetch` and `decrypt` read the storage directly, so they work without Temporal, a worker or the cluster. See `cpr explain backups`.',
@@ -49,7 +50,7 @@ const declareCreate: Declare = (snapshots) => {
   subcommand(snapshots, 'create')
     .summary('Take a backup now')
     .description(
-      'Take an etcd backup, test it by restoring it on a master, and store it encrypted. It needs no approval. Ctrl-C stops only the waiting.\n\nExits with code 3 if the restore test could not run, and with code 5 if the backup was skipped because of a pause or a recovery.',
+      'Take an etcd backup, test it by restoring it on a master, and store it encrypted. A backup needs no approval. If you press Ctrl-C, the backup continues.\n\nExits with code 3 if the restore test could not run, and with code 5 if the backup was skipped because of a pause or a recovery.',
     )
     .examples(['cpr snapshots create prod-eu-1', 'Take a backup, for example before an upgrade'])
     .handle(async (context, cluster: string) => (await import('./create.ts')).createBackup(context, cluster));

@@ -5,7 +5,7 @@ export const declareStatus: Declare = (parent) => {
     .command('status')
     .summary('Show cluster or recovery status')
     .description(
-      'Without an argument, list all clusters, most severe first, with their latest health check result and any action needed from you. With more than 25 clusters, only -o wide lists those that are healthy or repeat a cause.\n\nWith a cluster name, show its masters and etcd quorum as of the latest health check, and its latest recovery: the plan, the steps and what it is waiting for. It exits with 6 if the recovery needs your action, and with 3 if the recovery has ended without repairing a critical fault.',
+      'Without an argument, list all clusters, most severe first, with their latest health check result and any action needed from you. With more than 25 clusters, the list leaves out healthy clusters and shows only five clusters for each cause. Use -o wide to list all of them.\n\nWith a cluster name, show its masters and etcd quorum as of the latest health check, and its latest recovery: the plan, the steps and what it is waiting for. It exits with 6 if the recovery needs your action, and with 3 if the recovery has ended without repairing a critical fault.',
     )
     .argument('[cluster]', 'Cluster name from the inventory')
     .examples(

@@ -31,6 +31,7 @@ describe('cpr completion', () => {
   for (const [line, expected] of Object.entries({
     re: 'recover reject report rescue resolve resume',
     '-o json lab u': 'up',
+    'backup re': 'restore',
     'recover --dr': '--dry-run',
     'recover --no-c': '--no-color',
     'completion --w': '',
