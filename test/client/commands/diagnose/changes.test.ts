@@ -106,12 +106,12 @@ it('does not advise reverting files that are unrelated to the cause', () => {
   assert.doesNotMatch(screen, /Revert/);
 });
 
+const labels = (items: Change[]) =>
+  renderHealth({ ...healthCheck(diagnoseOutage(unexplained)), changes: { items, masters: [] } }, view).match(
+    /^(Changed|Fix)/gm,
+  );
+
 it('shows the changes before the fix only if one of them is related to the cause', () => {
-  const labels = (items: Change[]) =>
-    renderHealth(
-      { ...healthCheck(diagnoseOutage(unexplained)), changes: { items, masters: [] } },
-      view,
-    ).match(/^(Changed|Fix)/gm);
   const { items } = report(unmounted).changes!;
   assert.deepEqual(labels(items), ['Changed', 'Fix']);
   assert.deepEqual(labels(items.filter((item) => !item.related)), ['Fix', 'Changed']);
