@@ -95,3 +95,35 @@ for (const [, version = '', commit = ''] of releases) {
     });
   });
 }
+
+it('keeps the topics that a table row defines', () => {
+  // These names have no heading, so turning their table into prose would remove them from `cpr explain`.
+  const names = [
+    'nodeip-configuration',
+    'ovs-configuration',
+    'node-valid-hostname',
+    'resolvConf',
+    'as-they-are',
+    'survivor',
+    '--way',
+    '--snapshot',
+    '--intact',
+    '--set-back',
+    '--off',
+    'NOSPACE',
+    'InstallerFailed',
+    'OperandFailedFallback',
+    'MissingStaticPodControllerDegraded',
+    'signed',
+    'open',
+    'Object Lock',
+    'snapshot_<time>.db',
+    'prod-eu-1.known_hosts',
+    'process_resident_memory_bytes',
+    'nodejs_eventloop_lag_p99_seconds',
+  ];
+  assert.deepEqual(
+    names.filter((name) => findTopics(manual, name).length === 0),
+    [],
+  );
+});
