@@ -81,7 +81,8 @@ export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   const exact = [...named(wanted), ...plural].toSorted((one, other) => rankOf(one) - rankOf(other));
   const found = [exact, command, named(`a ${wanted}`)];
   const stored = manual.filter((topic) => definesStoredName(topic, wanted));
-  return [...found, stored].find(({ length }) => length > 0) ?? rowsAbout(manual, wanted);
+  const defined = [...found, stored, rowsAbout(manual, wanted)].find(({ length }) => length > 0);
+  return defined ?? paragraphsAbout(manual, wanted);
 }
 
 const developerPages = new Set(['architecture', 'performance', 'testing']);
@@ -111,6 +112,18 @@ function rowsAbout(manual: readonly Topic[], wanted: string): Topic[] {
         : { name: wanted, page, text: [header, rule, ...matching, '', more].join('\n') };
     }),
   );
+}
+
+/** A name that no heading or table defines may still be explained in the text. Returns one paragraph of each page. */
+function paragraphsAbout(manual: readonly Topic[], wanted: string): Topic[] {
+  const code = `\`${wanted.toLowerCase()}\``;
+  const mentions = (paragraph: string) =>
+    !paragraph.startsWith('|') && paragraph.toLowerCase().includes(code);
+  return manual.flatMap(({ isPage, name: title, page, text }) => {
+    const paragraph = isPage ? text.split('\n\n').find(mentions) : undefined;
+    if (paragraph === undefined) return [];
+    return { name: wanted, page, text: `${paragraph.trim()}\n\nSee \`cpr explain ${title}\`.` };
+  });
 }
 
 /** An inventory key matches even if it is written with more or fewer parent keys. */

@@ -127,3 +127,14 @@ it('keeps the topics that a table row defines', () => {
     [],
   );
 });
+
+it('explains a name that only a paragraph mentions', () => {
+  const page = {
+    name: 'etcd',
+    page: 'etcd',
+    isPage: true,
+    text: 'First.\n\nRun `defrag` now.\n\nLast.',
+  } as const;
+  assert.match(findTopics([page], 'defrag')[0]!.text, /^Run `defrag` now\.\n\nSee/);
+  assert.deepEqual(findTopics([page], 'now'), []);
+});
