@@ -62,6 +62,8 @@ export interface Gateway {
    * there are too many to list.
    */
   retainedWorkflowIds(): Promise<Set<string> | undefined>;
+  /** The IDs of the open workflows that wait for an old master to return, in all clusters. */
+  openGuardIds(): Promise<string[]>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
   /** What an open run last stored, for when no worker responds. Undefined if it has stored nothing. */

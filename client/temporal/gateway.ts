@@ -11,7 +11,7 @@ import { translated } from './connection/errors.ts';
 import { searchAttributeGateway } from './connection/search-attributes.ts';
 import { missingWorkers } from './missing-workers.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
-import { listRuns, retainedWorkflowIds } from './runs/list-runs.ts';
+import { listRuns, openGuardIds, retainedWorkflowIds } from './runs/list-runs.ts';
 import { startAndWait } from './runs/messaging.ts';
 import { pauseGateway } from './runs/pauses.ts';
 import {
@@ -63,6 +63,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
     openRuns: () => listRuns(session, { open: true, limit: Infinity }),
     runs: (filter) => listRuns(session, filter),
     retainedWorkflowIds: () => retainedWorkflowIds(session),
+    openGuardIds: () => openGuardIds(session),
     state: (run) => stateOf(session, run),
     storedState: (run) => storedStateOf(session, run),
     result: (run) => resultOf(session, run),

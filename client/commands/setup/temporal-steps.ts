@@ -1,5 +1,7 @@
 import { watchdogId } from '../../../domain/overrides/override.ts';
+import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
+import { replacedMasterGuardId } from '../../../domain/runbooks/master-replacement/parameters.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import { failure, isFailure } from '../../failure.ts';
 import type { Gateway, ScheduleGateway } from '../../gateway.ts';
@@ -70,11 +72,23 @@ export async function refuseWhileOpen(
   const others = [watchdogId(cluster), ...masters.map((node) => followUpWorkflowId(cluster, node))];
   const open = await Promise.all(others.map(async (id) => ((await gateway.isOpen(id)) ? [id] : [])));
   const all = [...(run?.status === 'RUNNING' ? [run.workflowId] : []), ...open.flat()];
-  if (all.length === 0) return;
+  if (all.length === 0) return await refuseWhileGuarding(gateway, cluster);
   throw failure('SetupRefused', {
     what: `Cannot remove the setup for ${cluster} yet: ${all.join(', ')} ${all.length === 1 ? 'is' : 'are'} open.`,
     where: describeTarget(gateway.place),
     next: `Run \`cpr status ${cluster}\` to see a recovery, or \`cpr abort ${cluster} --reason '…'\` to end it. A temporary override expires within an hour. A follow-up finishes when the kubelet has rotated its certificate.`,
+  });
+}
+
+/** Without access to the masters, a guard cannot stop an old master that returns from forming a second cluster. */
+async function refuseWhileGuarding(gateway: Gateway, cluster: string): Promise<void> {
+  const prefixes = [guardWorkflowId(cluster, ''), replacedMasterGuardId(cluster, '')];
+  const guard = (await gateway.openGuardIds()).find((id) => prefixes.some((start) => id.startsWith(start)));
+  if (guard === undefined) return;
+  throw failure('SetupRefused', {
+    what: `Cannot remove the setup for ${cluster} yet: ${guard} is open. It fences an old master if that returns.`,
+    where: describeTarget(gateway.place),
+    next: `Erase the disk of that master, and then run \`temporal workflow terminate --workflow-id ${guard}\`.`,
   });
 }
 

@@ -63,3 +63,14 @@ export function retainedWorkflowIds(session: Session): Promise<Set<string> | und
     return undefined;
   });
 }
+
+/** A guard can outlive the record of the run that started it, so guards are listed by their type. */
+export function openGuardIds(session: Session): Promise<string[]> {
+  const query = "WorkflowType IN ('OldMemberGuard', 'ReplacedMasterGuard') AND ExecutionStatus = 'Running'";
+  return translated({ place: session.place, cluster: '', doing: 'list the guards of old masters' }, () =>
+    withinDeadline(session, async () => {
+      const guards = await Array.fromAsync(session.client.workflow.list({ query }));
+      return guards.map(({ workflowId }) => workflowId);
+    }),
+  );
+}

@@ -42,6 +42,17 @@ describe('cpr setup --remove', () => {
     }
   });
 
+  it('refuses while a guard of this cluster waits for an old master', async () => {
+    for (const id of ['guard/prod/qr-1', 'replaced/prod/mr-1']) {
+      const { code, err } = await remove({
+        newestRun: () => recovery('COMPLETED'),
+        openGuardIds: async () => ['guard/prod-2/qr-1', id],
+      });
+      assert.equal(code, 5);
+      assert.ok(err.includes(`${id} is open`), err);
+    }
+  });
+
   it('refuses if it cannot check Temporal for open workflows', async () => {
     const { code, out } = await remove({
       newestRun: () =>

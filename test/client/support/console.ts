@@ -111,6 +111,7 @@ export function unusedGateway(): Gateway {
     runWithId: async () => undefined,
     openRuns: unexpected('openRuns'),
     runs: unexpected('runs'),
+    openGuardIds: async () => [],
     retainedWorkflowIds: async () => undefined,
     state: unexpected('state'),
     storedState: async () => undefined,

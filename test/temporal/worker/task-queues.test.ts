@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { retainedWorkflowIds } from '../../../client/temporal/runs/list-runs.ts';
+import { openGuardIds, retainedWorkflowIds } from '../../../client/temporal/runs/list-runs.ts';
 import type { Check } from '../../../domain/check.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
@@ -110,5 +110,14 @@ describe('A worker whose clusters were moved to a shared task queue', { timeout:
     await waiting.terminate();
     await until(async () => /terminated +KubeletAuthRecovery$/m.test((await cpr('runs simulated-9')).out));
     assert.doesNotMatch((await cpr('runs --open')).out, /simulated-9/);
+  });
+
+  it('has its guards listed while they are open', async () => {
+    const session = { client: temporal.client, place: { address: '', namespace: 'default' } };
+    const options = { workflowId: 'guard/prod/qr-1', taskQueue: 'unserved' };
+    const guard = await temporal.client.workflow.start('OldMemberGuard', options);
+    await until(async () => (await openGuardIds(session)).join() === options.workflowId);
+    await guard.terminate();
+    await until(async () => (await openGuardIds(session)).length === 0);
   });
 });
