@@ -44,7 +44,7 @@ export interface Gateway {
    * Starts a health check that proposes a recovery, or makes the running one recheck. Needs no worker: the check waits
    * for one, independently of the caller.
    */
-  requestHealthCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
+  requestHealthCheck(cluster: string, calledBy: string, alerts?: string[]): Promise<{ started: boolean }>;
   /** Tells the cluster's open run and its incident, if any, that these alerts are resolved. */
   notifyAlertsResolved(cluster: string, alerts: string[]): Promise<void>;
   /** The latest recovery of a cluster, open or closed; undefined if there is none within retention. */

@@ -12,6 +12,7 @@ import { createReportActivities } from '../activities/engine/reports/keep-report
 import { runHistoryActivities } from '../activities/engine/temporal/activities.ts';
 import { createClusterActivities, transportTo } from '../activities/index.ts';
 import { createScriptedActivities } from '../activities/scripted/activities.ts';
+import { withProposable } from '../activities/scripted/catalog.ts';
 import {
   checkSimulated,
   createSimulatedActivities,
@@ -32,6 +33,7 @@ export function createActivities(inventory: Inventory, guard = lockMasters(inven
   const catalog = loadRunbooks(inventory.runbooks);
   const onClusters = {
     ...routed,
+    observeControlPlane: withProposable(routed.observeControlPlane, catalog),
     ...createScriptedActivities({
       catalog,
       observe: routed.observeControlPlane,

@@ -4,12 +4,12 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { inspect } from 'node:util';
-import { z } from 'zod';
 import { messageOf } from '../activities/common/failure.ts';
 import type { Catalog, LoadedRunbook } from '../activities/scripted/catalog.ts';
-import { platformNames } from '../domain/platform/platform.ts';
+import { scriptFilesOf } from '../domain/run/scripted/structure.ts';
 import { runbooks as builtIn } from '../domain/runbooks/index.ts';
 import { listOf } from '../domain/text.ts';
+import { errorsIn } from './runbook-schema.ts';
 
 /** `.ts` in a checkout, and `.js` in the package. */
 const extension = extname(import.meta.filename);
@@ -54,11 +54,8 @@ export function loadModule(file: string): LoadedRunbook[] {
   const exported = [...new Set(Object.values(importModule(file)))].filter(isRunbook);
   if (exported.length === 0) throw new Error('it exports no runbook: export the result of defineRunbook');
   return exported.map((runbook) => {
-    const issues = definitionSchema.safeParse(runbook.definition).error?.issues;
-    if (issues)
-      throw new Error(
-        issues.map(({ path, message }) => `${[runbook.name, ...path].join('.')}: ${message}`).join('; '),
-      );
+    const errors = errorsIn(runbook.definition);
+    if (errors.length > 0) throw new Error(errors.join('; '));
     const scripts = readScripts(runbook, dirname(realpathSync(file)));
     return Object.assign(
       { file, scripts, version: hash('sha256', JSON.stringify([source, scripts])) },
@@ -88,10 +85,7 @@ function importModule(file: string): object {
 }
 
 function readScripts({ name, definition }: Exported, directory: string): Record<string, string> {
-  const files = definition.steps.flatMap((step) => {
-    if (step.kind === 'verify') return [];
-    return typeof step.rollback === 'object' ? [step.script, step.rollback.script] : [step.script];
-  });
+  const files = scriptFilesOf(definition);
   return Object.fromEntries(files.map((file) => [`${name}/${file}`, readScript(join(directory, file))]));
 }
 
@@ -104,45 +98,3 @@ function readScript(file: string): string {
   if (status) throw new Error(stderr);
   return text;
 }
-
-const words = z.string().min(1);
-const callback = z.custom((value) => typeof value === 'function', 'expected a function');
-const conditions = z.array(z.object({ description: words, check: callback }));
-const script = z.string().regex(/^\w[\w.-]*\.sh$/, "expected the name of a .sh file in the runbook's folder");
-const common = {
-  id: z.string().regex(/^[a-z][a-z0-9-]{0,39}$/, 'expected up to 40 lowercase letters, digits and dashes'),
-  title: words,
-  timeoutSeconds: z.int().min(1).max(3600).optional(),
-};
-const stepSchema = z.discriminatedUnion(
-  'kind',
-  [
-    z.strictObject({ ...common, kind: z.literal('verify'), until: conditions.min(1) }),
-    z.strictObject({
-      ...common,
-      kind: z.literal('script'),
-      script,
-      args: callback.optional(),
-      changes: z.strictObject({ what: words, from: words, to: words }),
-      rollback: z.union(
-        [z.strictObject({ script, description: words }), z.enum(['not needed', 'impossible'])],
-        "expected { script, description }, 'not needed' or 'impossible'",
-      ),
-    }),
-  ],
-  'expected a scriptStep or a verifyStep',
-);
-
-/** Node does not check types, and a misspelt `preflight` must not be ignored. */
-const definitionSchema = z.strictObject({
-  name: z.string().regex(/^[A-Z][A-Za-z0-9]{1,39}$/, 'expected a name such as RollingRestart'),
-  title: words,
-  platforms: z.array(z.enum(platformNames)).min(1),
-  select: callback,
-  preflight: conditions.optional(),
-  summary: callback,
-  steps: z
-    .array(stepSchema)
-    .refine((steps) => new Set(steps.map(({ id }) => id)).size === steps.length, 'expected unique IDs')
-    .refine((steps) => steps.at(-1)?.kind === 'verify', 'expected a verifyStep as the last step'),
-});

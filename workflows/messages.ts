@@ -19,6 +19,7 @@ import type {
   ResolveStep,
   RunState,
 } from '../domain/run/run.ts';
+import type { DeclaredParameters } from '../domain/run/scripted/parameters.ts';
 import type {
   FollowUpStatus,
   WatchedCertificate,
@@ -118,6 +119,8 @@ export interface ReportCopyInput {
 export interface RunbookList {
   names: string[];
   errors: string[];
+  /** By runbook. Older workers omit this field. */
+  parameters?: Record<string, DeclaredParameters>;
 }
 
 export interface AccessCheckInput {
@@ -136,6 +139,8 @@ export interface HealthCheckInput {
   propose: boolean;
   /** The trigger source, such as `alertmanager (10.0.0.5)`. Absent for scheduled checks. */
   calledBy?: string;
+  /** The names of the firing alerts, for the custom runbooks that are proposed for them. */
+  alerts?: string[];
   /** Return a partial result after this time. */
   withinMs?: number;
   /** Started by the cluster's `Incident` workflow, which wants the result. */
@@ -145,7 +150,7 @@ export interface HealthCheckInput {
 }
 
 /** Sent to a triggered `HealthCheck` when another trigger arrives, possibly for a fault it has not observed yet. */
-export const calledAgainSignal = defineSignal('calledAgain');
+export const calledAgainSignal = defineSignal<[alerts?: string[]]>('calledAgain');
 
 export interface HealthCheckResult extends ChangeReport {
   cluster: string;
@@ -166,7 +171,13 @@ export interface HealthCheckResult extends ChangeReport {
   /** The runbook that was changing the cluster during this check. */
   duringRun?: string;
   /** The open recovery, and whether this check started it. */
-  recovery?: { workflowId: string; started: boolean; sentence: string };
+  recovery?: {
+    workflowId: string;
+    started: boolean;
+    sentence: string;
+    /** Set if the run is of a custom runbook that is proposed for these findings. */
+    custom?: { runbook: string; findings: string[] };
+  };
   /** Why no recovery was started although a runbook applies: it would be refused, or was recently declined. */
   notProposed?: string;
   /** Absent if the cluster has no storage for backups, or it could not be read. */

@@ -10,6 +10,7 @@ import type {
   RepairScriptInput,
   VerifyRepairInput,
 } from '../../domain/run/scripted/outage.ts';
+import { stepsOf } from '../../domain/run/scripted/structure.ts';
 import { whyWipeMustWait } from '../../domain/runbooks/configuration-repair/wipe-storage.ts';
 import { runbookNamed } from '../../domain/runbooks/index.ts';
 import { observeControlPlane } from '../cluster/control-plane/observe-control-plane.ts';
@@ -93,7 +94,8 @@ async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input
 }
 
 export function checkRepair({ runbook, action }: VerifyRepairInput, observation: Observation): RepairCheck {
-  const step = runbookNamed(runbook)?.definition?.steps.find(({ id }) => id === action.step);
+  const definition = runbookNamed(runbook)?.definition;
+  const step = definition && stepsOf(definition).find(({ id }) => id === action.step);
   if (step?.kind !== 'verify')
     throw failure('RunbookChanged', `${runbook} no longer has the step ${action.step}`);
   const master = observation.masters.find(({ name }) => name === action.node);

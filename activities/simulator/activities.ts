@@ -5,12 +5,10 @@ import {
   verifyNodeServing,
   verifyRecovered,
 } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
-import { describeMovedMasters } from '../address-change/simulated.ts';
 import type { VerifyInput, VerifyResult } from '../cluster/kubelet/verify-recovery.ts';
 import { failure } from '../common/failure.ts';
-import { describeMisconfigurations } from '../configuration/simulated.ts';
 import type { ClusterActivities } from '../contract.ts';
-import { simulatedRenewal, withCertificates } from '../control-plane-certificates/simulated.ts';
+import { simulatedRenewal } from '../control-plane-certificates/simulated.ts';
 import { simulatedRebuild } from '../control-plane-rebuild/simulated.ts';
 import { inspectionOf } from '../etcd-quorum-restore/simulated-inspection.ts';
 import { simulatedQuorumActions } from '../etcd-quorum-restore/simulated.ts';
@@ -22,11 +20,10 @@ import { simulatedReplacement } from '../master-replacement/simulated.ts';
 import { simulatedNodeCertificate } from '../node-certificates/simulated.ts';
 import { simulatedRepairs } from '../scripted/simulated.ts';
 import { simulatedRevision } from '../static-pod-revision/simulated.ts';
-import { describeBlankMasters } from './blank-master.ts';
 import { requireEtcd } from './etcd/state.ts';
 import { simulatedKubeletActions } from './kubelet/actions.ts';
 import { kubeletOf, masterOf } from './observations/control-plane.ts';
-import { withFunctionalChecks } from './observations/host.ts';
+import { observeWithHosts } from './observe-hosts.ts';
 import { observationOf } from './observe.ts';
 import { simulatedOverrides } from './overrides.ts';
 import type { SimulatedCluster } from './state.ts';
@@ -43,16 +40,9 @@ export function activitiesOn(
   clock: () => Date = () => new Date(),
 ): SimulatedActivities {
   const etcd = () => requireEtcd(cluster);
-  const observeWithHosts = () => {
-    const observation = withCertificates(withFunctionalChecks(observationOf(cluster, clock())), cluster);
-    describeMisconfigurations(observation, cluster);
-    describeMovedMasters(observation, cluster);
-    describeBlankMasters(observation, cluster);
-    return observation;
-  };
   return {
     observeControlPlane: async ({ briefIfWell, withHosts }) =>
-      briefIfWell || withHosts ? observeWithHosts() : observationOf(cluster, clock()),
+      briefIfWell || withHosts ? observeWithHosts(cluster, clock()) : observationOf(cluster, clock()),
     observeKubelet: async ({ node }) => kubeletOf(observationOf(cluster, clock()), node),
     verifyKubeletRecovery: async (input) => verify(cluster, input, clock()),
     verifyPlatform: async ({ node }) => {
@@ -71,7 +61,7 @@ export function activitiesOn(
     ...simulatedRebuild(etcd, clock),
     ...simulatedRenewal(cluster, clock),
     ...simulatedRevision(cluster, clock),
-    ...simulatedRepairs(cluster, observeWithHosts),
+    ...simulatedRepairs(cluster, () => observeWithHosts(cluster, clock())),
     ...simulatedQuorumActions(etcd, clock),
     ...simulatedReplacement(etcd, clock),
     surveyEtcd: async () => inspectionOf(etcd(), clock()),

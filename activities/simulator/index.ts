@@ -4,9 +4,11 @@ import { dirname } from 'node:path';
 import { activityInfo, getClient } from '@temporalio/activity';
 import { type Check, good, wrong } from '../../domain/check.ts';
 import { recoveryWorkflowId, type RunState, type StepState } from '../../domain/run/run.ts';
+import { conditionRunner } from '../../domain/run/scripted/plan.ts';
 import { sleep } from '../../lib/wait.ts';
 import { failure } from '../common/failure.ts';
 import { heartbeating } from '../common/heartbeat.ts';
+import type { NodeScriptCall } from '../connections/node/transport.ts';
 import { scriptHashes } from '../shell/scripts.ts';
 import { activitiesOn, type SimulatedActivities } from './activities.ts';
 import { onCluster } from './file.ts';
@@ -50,9 +52,13 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   return Object.fromEntries(names.map((name) => [name, activity(name)])) as unknown as SimulatedActivities;
 }
 
-/** For custom runbooks. The model cannot know what their scripts would do. */
+/** For custom runbooks. The model cannot know what their scripts would do, so every script condition holds. */
 export const simulatedTransport = {
-  run: () => sleep(actionDelayMs).then(() => ({ output: 'the script was not run (simulated)' })),
+  async run({ script }: NodeScriptCall): Promise<Record<string, string>> {
+    if (script === conditionRunner) return { exitCode: '0' };
+    await sleep(actionDelayMs);
+    return { output: 'the script was not run (simulated)', content: '' };
+  },
 };
 
 /** Marks every result as simulated, since the readers of a report may not know where it comes from. */

@@ -17,7 +17,7 @@ import { watchRun } from './watch-run.ts';
 interface RunOptions
   extends
     StartOptions,
-    Pick<RecoveryRequest, 'restore' | 'replace' | 'staged' | 'differences'>,
+    Pick<RecoveryRequest, 'restore' | 'replace' | 'staged' | 'differences' | 'parameters'>,
     Omit<ChosenRecovery, 'runbook'> {
   /** Not called for a run that was only joined. */
   onStarted?: () => void;
@@ -40,12 +40,13 @@ export async function startRun(
 }
 
 export function requestOf(context: Context, cluster: string, options: RunOptions): RecoveryRequest {
-  const { node, by, dryRun, breakGlass, restore, replace, staged, differences, unrepairable } = options;
+  const { node, by, dryRun, breakGlass, restore, replace, staged, differences, parameters, unrepairable } =
+    options;
   return {
     cluster,
     requester: claimedName(context, by),
     origin: 'cli',
-    ...ifDefined({ node }),
+    ...ifDefined({ node, parameters }),
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
     ...(restore && { restore }),

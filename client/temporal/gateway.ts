@@ -55,7 +55,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       await requireWorkers(session, cluster, forWorkers, options.signal);
       return askWorker(session, 'ListRunbooks', cluster, options);
     },
-    requestHealthCheck: (cluster, calledBy) => requestHealthCheck(session, cluster, calledBy),
+    requestHealthCheck: (cluster, calledBy, alerts) => requestHealthCheck(session, cluster, calledBy, alerts),
     notifyAlertsResolved: (cluster, alerts) => notifyAlertsResolved(session, cluster, alerts),
     newestRun: (cluster) => findRun(session, cluster),
     runWithId: (cluster, runId) => runWithId(session, cluster, runId),

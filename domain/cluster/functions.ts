@@ -1,15 +1,16 @@
 import type { ControlPlaneCertificate } from './host/host.ts';
 import type { Reading } from './reading.ts';
 
-/** Cluster-wide evidence that only a diagnosis reads. */
+/** Cluster-wide evidence for a diagnosis and for scripted runbooks. */
 export interface ControlPlaneFunctions {
   scheduler: Reading<LeaderLease>;
   /** Only the aggregated APIs that are not available. */
   unavailableApis: Reading<UnavailableApi[]>;
   /** Recent Warning events, newest first. Only read if something is wrong. */
   events: Reading<WarningEvent[]>;
-  /** This field and those below are only read from an archive. */
+  /** Known only in an archive. */
   alerts?: Reading<Alert[]>;
+  /** Set in an archive, and for custom runbooks. */
   certificates?: Reading<ControlPlaneCertificate[]>;
   /** Why `oc adm must-gather` could not run its collection pod. */
   gatherError?: Reading<string>;

@@ -50,11 +50,11 @@ export interface Observation extends WithInstallation {
   otherWaiting?: number;
   /** The newest etcd snapshot found, or `none`. */
   newestSnapshot?: Reading<Snapshot | 'none'>;
-  /** Only read for a diagnosis, and only if the cluster has storage for backups. */
+  /** Read for a diagnosis and for custom runbooks, if the cluster has storage for backups. */
   backups?: BackupStatus;
   /** The token used to read the API. Absent for other credential types and for tokens that never expire. */
   ownToken?: OwnToken;
-  /** Only read for a diagnosis, as are each master's `host`, `programs` and `podLogs`. */
+  /** Read for a diagnosis and for scripted runbooks, as are each master's `host`, `programs` and `podLogs`. */
   functions?: ControlPlaneFunctions;
   cost: ObservationCost;
 }
@@ -127,7 +127,7 @@ export interface MasterObservation {
   /** etcd's `/healthz` and the API server's `/readyz` on this master, checked on the node. */
   etcd: Reading<Health>;
   apiServer: Reading<Health>;
-  /** What this master's etcd member reports. Only the etcd observation reads `reach`. */
+  /** What this master's etcd member reports. `reach` is read for etcd's runbooks and custom ones. */
   member?: MemberView;
   /** The kubelet log from a must-gather, where the node itself cannot be inspected. */
   kubeletLog?: Reading<GatheredLog>;
@@ -175,9 +175,9 @@ export interface NodeStatus {
   readyMessage: string;
   /** ISO 8601; the kubelet renews it every 10 s. Undefined when there is no lease. */
   leaseRenewedAt?: string;
-  /** When the kubelet last posted this status, ISO 8601. Only read from an archive, which has no Leases. */
+  /** When the kubelet last reported, ISO 8601. Set in an archive, which has no Leases, and for custom runbooks. */
   heartbeatAt?: string;
-  /** The pressure conditions that are True, such as `DiskPressure`. Only read from an archive. */
+  /** The pressure conditions that are True, such as `DiskPressure`. Set in an archive, and for custom runbooks. */
   pressure?: string[];
   /** What OpenShift's machine-config daemon reports. `error` is set while it is degraded. */
   machineConfig?: { current: string; desired: string; error?: string };

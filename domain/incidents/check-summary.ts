@@ -47,6 +47,7 @@ interface CheckResult {
   verdict?: HealthVerdict['verdict'];
   notProposed?: string;
   duringRun?: string;
+  recovery?: { custom?: { runbook: string; findings: string[] } };
   cost: { milliseconds: number };
 }
 
@@ -139,8 +140,11 @@ function faultOf(finding: Finding, result: CheckResult): Fault {
   };
 }
 
-function whyNoRecovery({ remedy }: Finding, { findings, notProposed, duringRun }: CheckResult): string {
+function whyNoRecovery({ code, remedy }: Finding, result: CheckResult): string {
+  const { findings, notProposed, duringRun, recovery: { custom } = {} } = result;
   if (duringRun !== undefined) return describeDuringRun(duringRun);
+  if (custom?.findings.includes(code))
+    return `${custom.runbook} is waiting for approval to repair this fault.`;
   if (!('runbook' in remedy)) return 'No runbook repairs this fault.';
   if (notProposed !== undefined && chooseRunbook(findings)?.runbook.name === remedy.runbook)
     return `${remedy.runbook} was not started: ${notProposed}`;

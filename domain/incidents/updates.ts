@@ -96,8 +96,9 @@ function applyNotice(state: IncidentState, notice: RunNotification, now: string)
   if (run.ended || (notice.needsSomebody && !isChecked(state, run))) state.recheckAt = now;
 }
 
-function noteWait(run: TrackedRun, { needsSomebody, reminder }: RunNotification, now: string): void {
-  if (!needsSomebody) delete run.waitingSince;
+function noteWait(run: TrackedRun, notice: RunNotification, now: string): void {
+  const { needsSomebody, reminder } = notice;
+  if (!needsSomebody || notice.run?.needsNoAlert) delete run.waitingSince;
   else if (!reminder || !run.waitingSince) run.waitingSince = now;
 }
 

@@ -62,6 +62,8 @@ export interface NotifiedRun {
   status?: OutcomeStatus;
   /** A person has already approved the run's plan, and has probably acknowledged the alert. */
   attended?: true;
+  /** The run's severity is `info`, so it opens no alert of its own. */
+  needsNoAlert?: true;
   /** The run started under an earlier release and opened its own alert. */
   ownAlert?: true;
 }

@@ -9,6 +9,7 @@ import { shellWord } from '../pages/waiting.ts';
 import { mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
 import { scriptedRunbook } from '../run/scripted/runbook.ts';
+import type { RunSeverity } from '../run/verdict.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import {
   type NotificationEvent,
@@ -27,24 +28,25 @@ interface EventDetails {
   runId: string;
   /** The finding, if it is only a warning. Unlike the plan, it says how much time is left. */
   warning?: string | undefined;
+  /** One of the run's steps has failed, now or earlier. */
+  hasFailed?: boolean | undefined;
 }
 
 /** Never throws: a failure to build a message must not stop a recovery. */
-export function notificationFor(
-  state: RunState,
-  { event, reminder, at, runId, warning }: EventDetails,
-): RunNotification {
+export function notificationFor(state: RunState, details: EventDetails): RunNotification {
+  const { event, reminder, at, runId, warning } = details;
   const { cluster, runbook, node, workflow, firstRun, outcome, gate } = state;
   const attended = event !== 'approval-needed' || (gate && effectiveResponses(gate).length > 0);
   const text = textOrFallback(state, event, reminder);
   if (warning && event === 'approval-needed') text.details.unshift(plain(warning, 600));
+  const severity = severityOf(state, details, text);
   return {
     id: notificationId(cluster, nodeRunId(firstRun), event, at),
     event,
     ...(reminder && { reminder }),
     at,
     cluster,
-    severity: warning ? 'warning' : 'critical',
+    severity: severity === 'critical' ? severity : 'warning',
     ...text,
     run: {
       runbook,
@@ -54,9 +56,22 @@ export function notificationFor(
       firstRun,
       ...(outcome && { status: outcome.status }),
       ...(attended && !outcome && { attended }),
+      ...(severity === 'info' && { needsNoAlert: true }),
     },
     alerts: {},
   };
+}
+
+/** A custom runbook's own severity ends when it stops between two changes, which may have left a master down. */
+function severityOf(
+  state: RunState,
+  { warning, hasFailed }: EventDetails,
+  text: NotificationText,
+): RunSeverity {
+  if (hasFailed) return 'critical';
+  const own = state.verdict?.severity;
+  if (own === undefined) return warning ? 'warning' : 'critical';
+  return text.needsSomebody && mayHaveMadeChanges(state) ? 'critical' : own;
 }
 
 /** For a terminated run whose state cannot be read, so it may have changed anything. */

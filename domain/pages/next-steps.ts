@@ -1,6 +1,7 @@
 import { replaceCommand } from '../run/choices/replace.ts';
 import { mayHaveMadeChanges, stepEffectsOf } from '../run/outcome/run-effects.ts';
 import type { RunState } from '../run/run.ts';
+import { assignmentsOf } from '../run/scripted/parameters.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 import { titleOf } from './summaries.ts';
 
@@ -29,6 +30,7 @@ export function commandOf({
   cluster,
   node,
   replace,
+  parameters,
   steps = [],
 }: Pick<RunState, 'runbook' | 'cluster'> & Partial<RunState>): string {
   // Once the new machine is in the list of masters, a diagnosis finds it.
@@ -38,5 +40,6 @@ export function commandOf({
   if (builtIn && !builtIn.definition) return `cpr ${builtIn.command} ${cluster}`;
   // A diagnosis would not select this runbook or node again, so the command names both.
   const nodeOption = node === undefined ? '' : ` --node ${node}`;
-  return `cpr recover ${cluster} --runbook ${runbook}${nodeOption}`;
+  const parameterOptions = assignmentsOf(parameters).map((assignment) => ` --param ${assignment}`);
+  return `cpr recover ${cluster} --runbook ${runbook}${nodeOption}${parameterOptions.join('')}`;
 }

@@ -1,4 +1,5 @@
 import type { Change, Plan, PlanStep } from '../run/plan.ts';
+import { describeParameters } from '../run/scripted/plan.ts';
 import { invisible, wrapWords } from '../text.ts';
 import { block, code, list, paragraphs, plain, safe, table } from './markdown.ts';
 import { headingOf } from './summaries.ts';
@@ -10,7 +11,13 @@ export function renderPlan(plan: Plan, digest: string): string {
     cluster: plain(plan.cluster),
     node: plain(plan.target),
   });
-  const head = [heading, ...wrapped(`Reason: ${plan.because}`), ''];
+  const parameters = describeParameters(plan);
+  const head = [
+    heading,
+    ...wrapped(`Reason: ${plan.because}`),
+    ...(parameters ? wrapped(parameters) : []),
+    '',
+  ];
   const steps = plan.steps.flatMap((step, index) => [...stepLines(step, index + 1), '']);
   const diff = diffLines(plan);
   return [

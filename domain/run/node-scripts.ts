@@ -56,6 +56,8 @@ export const nodeScripts = [
   'back-up-etcd.sh',
   'stage-snapshot.sh',
   'run-step.sh',
+  'run-condition.sh',
+  'copy-file.sh',
   'lock-master.sh',
   'discover-master.sh',
   'change-address.sh',

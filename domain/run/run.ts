@@ -7,6 +7,7 @@ import type { ReplaceChoices } from './choices/replace.ts';
 import type { RestoreChoices, StagedSnapshot } from './choices/restore.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy/policy.ts';
+import type { ParameterValues } from './scripted/parameters.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RecoveryRequest {
@@ -24,6 +25,8 @@ export interface RecoveryRequest {
   differences?: DifferenceChoices;
   /** Set if a person has asked to replace `node`. */
   replace?: ReplaceChoices;
+  /** For a custom runbook. */
+  parameters?: ParameterValues;
   /** The requester's diagnosis, if no runbook repairs its cause. The run makes no plan, and refuses with this text. */
   unrepairable?: { cause: string; next: string };
   /** The finding, if the health check that proposed the run found only warnings for it to repair. */
@@ -49,6 +52,8 @@ export interface RunState {
   cluster: string;
   node?: string;
   replace?: ReplaceChoices;
+  /** As requested. The plan also has the defaults. */
+  parameters?: ParameterValues;
   requester: string;
   startedAt: string;
   phase: Phase;

@@ -3,7 +3,13 @@ import { asSentence } from '../text.ts';
 import type { Plan } from './plan.ts';
 
 /** The decision for one observation. A refusal is also a result, with its own evidence. */
-export type Verdict<P extends Plan = Plan> = Proceed<P> | Wait | Refuse;
+export type Verdict<P extends Plan = Plan> = (Proceed<P> | Wait | Refuse) & {
+  /** Set by custom runbooks. It is not in the plan, because a refused run notifies too. */
+  severity?: RunSeverity;
+};
+
+export const runSeverities = ['info', 'warning', 'critical'] as const;
+export type RunSeverity = (typeof runSeverities)[number];
 
 /** A runbook's own verdict. The engine adds the digest. */
 export type Decision<P extends Plan = Plan> = Omit<Proceed<P>, 'digest'> | Wait | Refuse;

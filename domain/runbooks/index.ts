@@ -1,6 +1,7 @@
 import type { Plan } from '../run/plan.ts';
 import type { Runbook } from '../run/runbook.ts';
-import { isScriptedPlan, scriptedRunbook } from '../run/scripted/runbook.ts';
+import { isScriptedPlan } from '../run/scripted/plan.ts';
+import { scriptedRunbook } from '../run/scripted/runbook.ts';
 import { addressChange } from './address-change/runbook.ts';
 import { cleanup } from './cleanup/runbook.ts';
 import { configurationRepair } from './configuration-repair/runbook.ts';

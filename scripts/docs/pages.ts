@@ -9,6 +9,7 @@ import { platformRefusals } from '../../domain/run/decide.ts';
 import { activityErrorTypes } from '../../domain/run/error-types.ts';
 import { commonRefusals } from '../../domain/run/refusals.ts';
 import { scriptedRefusals } from '../../domain/run/scripted/decide.ts';
+import { stepsOf } from '../../domain/run/scripted/structure.ts';
 import { runbooks } from '../../domain/runbooks/index.ts';
 import { messageOf } from '../../domain/text.ts';
 import { type Fault, faultsOf } from '../../lab/faults/index.ts';
@@ -122,7 +123,9 @@ function runbookPages(): Page[] {
     // KubeletAuthRecovery has no single order: each strategy has its own.
     regions: {
       steps: (current) =>
-        stepsTable(definition?.steps ?? steps, current, { keepOrder: name === 'KubeletAuthRecovery' }),
+        stepsTable(definition ? stepsOf(definition) : steps, current, {
+          keepOrder: name === 'KubeletAuthRecovery',
+        }),
     },
   }));
 }

@@ -10,6 +10,9 @@ import { writeRunbook } from '../support/custom-runbook.ts';
 
 const withStep = (more: string) => writeRunbook(`steps: [step('tune', { ${more} }), verify]`);
 const withModule = (text: string) => writeRunbook('', { 'runbook.ts': text });
+const withParameter = (members: string, more = '') =>
+  writeRunbook(`parameters: { days: { description: 'Age', ${members} } }, ${more}`);
+const copy = (file: string) => `copyStep({ id: 'copy', title: 'Copy', file: '${file}' })`;
 const checking = (check: string) => `preflight: [{ description: 'it is quiet', check: ${check} }]`;
 
 describe('loading custom runbooks', () => {
@@ -37,6 +40,48 @@ describe('loading custom runbooks', () => {
       writeRunbook('', { 'undo.sh': 'if true; then\n' }),
       /undo\.sh.*syntax error/,
     ],
+    [
+      'a phase that ends without a verification',
+      writeRunbook("steps: [once([step('a')]), verify]"),
+      /verifyStep after a/,
+    ],
+    ['an empty phase', writeRunbook('steps: [once([]), verify]'), /steps\.0\.steps/],
+    ['a step ID that two phases use', writeRunbook('steps: [once([verify]), verify]'), /unique IDs/],
+    ['a copy outside a phase', writeRunbook(`steps: [${copy('key')}, verify]`), /steps\.0/],
+    [
+      'a copy that runs once',
+      writeRunbook(`steps: [once([${copy('key')}, verify])]`),
+      /only within onEachMaster/,
+    ],
+    [
+      'a copy from another directory',
+      writeRunbook(`steps: [onEachMaster([${copy('../key')}, verify])]`),
+      /without a directory/,
+    ],
+    [
+      'a missing script of a condition',
+      withStep("checkOthers: [{ ...quiet, script: 'typo.sh' }]"),
+      /typo\.sh/,
+    ],
+    [
+      'computed arguments of a condition',
+      writeRunbook("preflight: [{ ...quiet, args: () => ['a'] }]"),
+      /preflight\.0\.args/,
+    ],
+    ['a missing library', writeRunbook("library: 'typo.sh'"), /typo\.sh/],
+    [
+      'an invalid default',
+      withParameter("type: 'integer', min: 1, default: 0"),
+      /parameters\.days: .*default/,
+    ],
+    ['an invalid pattern', withParameter("type: 'string', pattern: 'a)|(b'"), /days\.pattern/],
+    ['a choice with shell syntax', withParameter("type: 'choice', choices: ['a;b']"), /plain words/],
+    [
+      'a proposal without defaults',
+      withParameter("type: 'integer'", "proposeFor: { alerts: ['A'] }"),
+      /because proposeFor/,
+    ],
+    ['a misspelt finding', writeRunbook("proposeFor: { findings: ['DiskFul'] }"), /'DiskFull'/],
     ['an empty script', writeRunbook('', { 'do.sh': '\n' }), /do\.sh is empty/],
     ['Windows line endings', writeRunbook('', { 'do.sh': 'true\r\n' }), /line endings/],
   ] as const)

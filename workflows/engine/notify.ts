@@ -63,6 +63,7 @@ function send(
     at: now(),
     runId: workflowInfo().runId,
     warning,
+    hasFailed: notifications.hasFailed,
   });
   if (notice.run && notifications.hasOwnAlert) notice.run.ownAlert = true;
   notifications.hasOwnAlert = !patchedBefore050('alerts-follow-faults') && notice.needsSomebody;

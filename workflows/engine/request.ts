@@ -8,6 +8,7 @@ import {
   validateRestoreChoices,
 } from '../../domain/run/choices/restore.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
+import { type ParameterValues, validateParameters } from '../../domain/run/scripted/parameters.ts';
 import { invisible } from '../../domain/text.ts';
 import { recoveryWorkflowId } from '../messages.ts';
 import { labelled } from '../temporal/activities.ts';
@@ -15,6 +16,7 @@ import { badRequest } from '../temporal/failures.ts';
 import { isSince050 } from '../temporal/patches.ts';
 
 const example = '{"cluster":"prod-eu-1"}';
+const exampleWithParameters = '{"cluster":"prod-eu-1","parameters":{"days":7}}';
 
 /**
  * Validates the input first, because a run can be started from anywhere, including the Web UI. The workflow ID is the
@@ -53,6 +55,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
     ...stagedIn(fields),
     ...differencesIn(fields),
     ...unrepairableIn(fields),
+    ...parametersIn(fields),
   };
 }
 
@@ -82,6 +85,15 @@ function differencesIn({ differences }: Record<string, unknown>): Pick<RecoveryR
   const fault = validateDifferenceChoices(differences, (field) => `"differences.${field}"`);
   if (fault !== undefined) throw invalidRequest(fault);
   return { differences: differences as DifferenceChoices };
+}
+
+function parametersIn({ parameters }: Record<string, unknown>): Pick<RecoveryRequest, 'parameters'> {
+  if (parameters === undefined) return {};
+  const fault = validateParameters(parameters);
+  if (fault !== undefined) throw badRequest(`${fault}. Example input: ${exampleWithParameters}`);
+  return Object.keys(parameters as ParameterValues).length > 0
+    ? { parameters: parameters as ParameterValues }
+    : {};
 }
 
 function replacementIn({ replace, node }: Record<string, unknown>): Pick<RecoveryRequest, 'replace'> {

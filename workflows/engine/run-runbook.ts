@@ -4,11 +4,13 @@ import { renderReport } from '../../domain/pages/report.ts';
 import { mayHaveMadeChanges } from '../../domain/run/outcome/run-effects.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
+import { isCustom } from '../../domain/run/scripted/runbook.ts';
 import { findStep } from '../../domain/run/step.ts';
 import type { Proceed } from '../../domain/run/verdict.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
 import { copyReport } from '../services/report-copy.ts';
 import { labelled, runHistory } from '../temporal/activities.ts';
+import { badRequest } from '../temporal/failures.ts';
 import { isSince050, markRelease } from '../temporal/patches.ts';
 import { truncateToFit } from '../temporal/payload-limits.ts';
 import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
@@ -43,6 +45,8 @@ export async function runRunbook<P extends Plan>(
   definition: WorkflowDefinition<P>,
 ): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
+  if (request.parameters && !isCustom(definition.runbook))
+    throw badRequest(`${definition.runbook.name} has no parameters. Remove "parameters" from the input.`);
   markRelease();
   const run = openRun(definition.runbook.name, request);
   registerHandlers(run);

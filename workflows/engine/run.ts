@@ -142,6 +142,7 @@ export function openRun(runbook: string, request: RecoveryRequest): Run {
   };
   if (request.node !== undefined) run.state.node = request.node;
   if (request.replace) run.state.replace = request.replace;
+  if (request.parameters) run.state.parameters = request.parameters;
   return run;
 }
 

@@ -14,7 +14,12 @@ import { ifDefined } from '../../domain/if-defined.ts';
 import { repairsOnlyWarnings } from '../../domain/incidents/check-summary.ts';
 import { watchdogId } from '../../domain/overrides/override.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
-import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
+import {
+  chooseCustomRunbooks,
+  type CustomChoice,
+  type WithProposable,
+} from '../../domain/run/scripted/proposals.ts';
+import { type Choice, chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
 import { readBrake } from '../engine/execute/hold.ts';
 import {
   calledAgainSignal,
@@ -27,7 +32,7 @@ import { decisions, labelled, observeBriefly, runHistory } from '../temporal/act
 import { badRequest, describeFailure } from '../temporal/failures.ts';
 import { countHealthCheck } from '../temporal/metrics.ts';
 import { observeMembers, sightingToStore } from './observe-members.ts';
-import { type Observations, type Proposal, proposeRecovery } from './proposal.ts';
+import { type Observations, type Proposal, proposeCustom, proposeRecovery } from './proposal.ts';
 import { reportToIncident } from './report.ts';
 import { isScheduled, isScheduledAndHealthy, markHealthy, mayRecord, sinceIn } from './scheduled.ts';
 
@@ -54,7 +59,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   // Routine checks were introduced after the memo, so no older history contains one and they need no patch marker.
   if (isScheduledAndHealthy(result) && (routine ?? patched('healthy-memo'))) markHealthy(result);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
-  return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;
+  return triggers.again && !result.recovery ? recheckAfterDebounce(request, triggers) : result;
 }
 
 async function check(
@@ -102,7 +107,7 @@ function sumOf(one: ObservationCost, other: ObservationCost): ObservationCost {
   };
 }
 
-/** A failed proposal must not discard the findings. */
+/** A failed proposal must not discard the findings. A built-in runbook has precedence over the custom ones. */
 async function tryPropose(
   observations: Observations,
   findings: Finding[],
@@ -110,17 +115,36 @@ async function tryPropose(
   request: HealthCheckInput,
 ): Promise<Proposal> {
   const choice = chooseRunbook(findings);
-  if (!choice || request.findingsOnly) return {};
+  const custom = customChoices(observations.observation, findings, request);
+  if ((!choice && custom.length === 0) || request.findingsOnly) return {};
   if (!history.known)
     return { notProposed: `Could not determine whether a recovery is open: ${history.why}` };
   try {
-    const isWarning = repairsOnlyWarnings(choice.runbook.name, findings);
-    return await proposeRecovery(observations, { ...choice, isWarning }, history.value, request);
+    const builtIn = choice
+      ? await proposeRecovery(observations, candidateOf(choice, findings), history.value, request)
+      : {};
+    if (builtIn.recovery || custom.length === 0) return builtIn;
+    const proposal = await proposeCustom(custom, history.value, request);
+    return proposal.recovery ? proposal : { ...proposal, ...builtIn };
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { message } = describeFailure(error);
     return { notProposed: `Could not determine whether a recovery can be proposed: ${message}` };
   }
+}
+
+function candidateOf(choice: Choice, findings: Finding[]) {
+  const isWarning = repairsOnlyWarnings(choice.runbook.name, findings);
+  return { ...choice, because: choice.finding.sentence, isWarning };
+}
+
+/** Only a check that may start a run considers them, because their conditions can run scripts on the masters. */
+function customChoices(
+  { proposable = [] }: Observation & WithProposable,
+  findings: Finding[],
+  { propose, alerts = [] }: HealthCheckInput,
+): CustomChoice[] {
+  return propose ? chooseCustomRunbooks(proposable, findings, alerts) : [];
 }
 
 function openWork({ open, leaseWatched }: RecoveryHistory): OpenWork {
@@ -176,13 +200,14 @@ function clusterUnreachable(cluster: string, why: string): Finding {
 }
 
 function readInput(input: unknown): HealthCheckInput {
-  const { cluster, propose, calledBy, withinMs, forIncident, findingsOnly } = fieldsOf(input) ?? {};
+  const { cluster, propose, calledBy, alerts, withinMs, forIncident, findingsOnly } = fieldsOf(input) ?? {};
   const by = textOf(calledBy).slice(0, 200);
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
     return {
       cluster,
       propose,
       ...(by === '' ? {} : { calledBy: by }),
+      alerts: alertNames(alerts),
       ...(typeof withinMs === 'number' && withinMs > 0 && { withinMs }),
       ...(forIncident === true && { forIncident }),
       ...(findingsOnly === true && { findingsOnly }),
@@ -190,18 +215,33 @@ function readInput(input: unknown): HealthCheckInput {
   throw badRequest('Example input: {"cluster":"prod-eu-1","propose":false}');
 }
 
+/** Anyone who can reach Temporal can send these, so their number and length are limited. */
+function alertNames(input: unknown): string[] {
+  const names = Array.isArray(input) ? input.map((name) => textOf(name).slice(0, 200)) : [];
+  return [...new Set(names)].slice(0, 200);
+}
+
 /** `again`: another trigger arrived after this check started, so the check may have missed its cause. */
-function listenForTriggers({ calledBy }: HealthCheckInput): { again: boolean } {
-  const triggers = { again: false };
+interface Triggers {
+  again: boolean;
+  alerts: string[];
+}
+
+function listenForTriggers({ calledBy }: HealthCheckInput): Triggers {
+  const triggers: Triggers = { again: false, alerts: [] };
+  const receive = (alerts: unknown) => {
+    triggers.again = true;
+    triggers.alerts = alertNames([...triggers.alerts, ...alertNames(alerts)]);
+  };
   if (calledBy !== undefined)
-    setHandler(calledAgainSignal, () => void (triggers.again = true), {
+    setHandler(calledAgainSignal, receive, {
       description: 'Trigger this check again. Unless it starts a recovery, it rechecks the cluster.',
     });
   return triggers;
 }
 
 /** Continues as new, so that repeated triggers cannot fill the history. */
-async function recheckAfterDebounce(input: HealthCheckInput): Promise<never> {
+async function recheckAfterDebounce(input: HealthCheckInput, triggers: Triggers): Promise<never> {
   await sleep(debounceMs, { summary: 'Waiting for more alerts' });
-  return continueAsNew<(input: HealthCheckInput) => Promise<unknown>>(input);
+  return continueAsNew<(input: HealthCheckInput) => Promise<unknown>>({ ...input, alerts: triggers.alerts });
 }

@@ -1,6 +1,6 @@
 import { oneOf } from '../../domain/approvals/input-pattern.ts';
-import type { ScriptedPlan } from '../../domain/run/scripted/definition.ts';
 import { refuseFailedRepair } from '../../domain/run/scripted/outage.ts';
+import { conditionRunner, type ScriptedPlan } from '../../domain/run/scripted/plan.ts';
 import { requireApproval, withdrawPlan } from '../engine/execute/point-of-no-return.ts';
 import { type Action, type Changes, type StepContext, upTo } from '../engine/procedure.ts';
 import { describeFailure } from '../temporal/failures.ts';
@@ -29,9 +29,15 @@ function minutesFor(ms: number): number {
   return Math.ceil(ms / 60_000) + 2;
 }
 
+/** Only a plan with script conditions needs time for them. */
+function minutesForConditions({ scripts }: ScriptedPlan['pins']): number {
+  return conditionRunner in scripts ? 10 : 0;
+}
+
 /** For custom runbooks: a master is changed only while the others are healthy. */
 export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRunner {
-  const { runId, scripts, version, masters, actions } = pins;
+  const { runId, scripts, version, masters, parameters, library, actions } = pins;
+  const conditionMinutes = minutesForConditions(pins);
   const inputOf = ({ name }: Pick<StepContext, 'name'>) => ({
     cluster,
     runbook,
@@ -39,6 +45,8 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
     scripts,
     version,
     masters,
+    parameters,
+    library,
     action: actions[name]!,
   });
 
@@ -58,7 +66,7 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
       maximumInterval: '10s',
       maximumAttempts: 6 + 2 * minutes,
     } as const;
-    return step.activities.runStepScript(input, { ...upTo(minutes), retry });
+    return step.activities.runStepScript(input, { ...upTo(minutes + conditionMinutes), retry });
   };
 
   return {
@@ -75,7 +83,8 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
           return { changed: false, sentence: 'The script had not started, so there is nothing to roll back' };
         // A rollback can be as disruptive as its step. Before the next master is rolled back, the others must stay
         // healthy for the soak time, because the previous rollback may not have taken effect yet.
-        const isLastMaster = actions[started.at(-1)!]!.node === actions[step.name]!.node;
+        const since = started.slice(started.indexOf(step.name));
+        const isLastMaster = since.every((name) => actions[name]!.node === actions[step.name]!.node);
         await awaitOtherMasters(step, isLastMaster ? 0 : step.soakMs);
         return await runScript(step, 'rollback');
       },
@@ -91,7 +100,7 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
       const input = { ...inputOf(step), soakMs: step.soakMs };
       return step.activities.verifyConditions(
         input,
-        upTo(minutesFor(input.action.timeoutSeconds * 1000 + input.soakMs)),
+        upTo(minutesFor(input.action.timeoutSeconds * 1000 + input.soakMs) + conditionMinutes),
       );
     },
   };

@@ -1,6 +1,6 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { fieldsOf } from '../../domain/approvals/input.ts';
-import type { ScriptedPlan } from '../../domain/run/scripted/definition.ts';
+import type { ScriptedPlan } from '../../domain/run/scripted/plan.ts';
 import { scriptedRunbook, type ScriptedRunbook } from '../../domain/run/scripted/runbook.ts';
 import { addressChange } from '../../domain/runbooks/address-change/runbook.ts';
 import { configurationRepair } from '../../domain/runbooks/configuration-repair/runbook.ts';

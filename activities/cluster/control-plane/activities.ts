@@ -1,6 +1,9 @@
+import type { MasterObservation } from '../../../domain/cluster/observation.ts';
 import type { NodeRef } from '../../../domain/run/activities.ts';
 import { readBackupStatus } from '../../backups/storage.ts';
 import { bindTo, type ClusterRegistry, withCluster } from '../../common/cluster-registry.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { queryMember } from '../etcd/observe/observe-member.ts';
 import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
 import { type VerifyInput, verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
@@ -23,10 +26,13 @@ export function createObserveActivities(registry: ClusterRegistry) {
         const short =
           node === undefined ? undefined : await observeBeforeRestart(cluster, transport, node, signal);
         if (short) return short;
+        const access = { cluster, transport, signal };
         const [observation, backups] = await Promise.all([
           observeControlPlane(cluster, transport, signal, input),
-          input.briefIfWell ? readBackupStatus({ cluster, transport, signal }) : undefined,
+          input.briefIfWell || input.withDetails ? readBackupStatus(access) : undefined,
         ]);
+        if (input.withDetails)
+          await Promise.all(observation.masters.map((master) => addReach(access, master)));
         return { ...observation, ...(backups && { backups }) };
       }),
     /** Reads only the node's local state, over SSH. */
@@ -38,4 +44,9 @@ export function createObserveActivities(registry: ClusterRegistry) {
     ),
     verifyPlatform: onNode(verifyPlatform),
   };
+}
+
+/** The standard observation does not ask a member whether it reaches the others. */
+async function addReach(access: ClusterAccess, { name, member }: MasterObservation): Promise<void> {
+  if (member?.members.known) member.reach = (await queryMember(access, name)).reach;
 }

@@ -72,6 +72,8 @@ export interface ObserveOptions {
   withFunctions?: boolean;
   /** Also compare a failing master with its references, as a diagnosis does. */
   withDifferences?: boolean;
+  /** Also read the backups, and whether the etcd members reach each other. */
+  withDetails?: boolean;
   /** Update the last known good configuration, if the inventory enables it. Only for scheduled health checks. */
   mayRecord?: true;
   /** Anything that is not read by then is unknown. */

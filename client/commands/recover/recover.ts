@@ -1,6 +1,7 @@
 import type { Declare } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
 import { addDifferenceOptions } from './difference-options.ts';
+import { addParameterOption } from './parameter-options.ts';
 import { addReplaceOptions } from './replace-options.ts';
 import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
@@ -14,15 +15,14 @@ export const declareRecover: Declare = (parent) => {
       'Start a recovery of a cluster, or join the open one. The recovery inspects the cluster, makes a plan and waits for approval. Nothing is changed until the plan is approved.\n\nThe command returns when the recovery is waiting for approval (exit code 6) or is refused (exit code 5). With --wait, it follows the recovery until it finishes.',
     )
     .argument('<cluster>', 'Cluster name from the inventory');
-  addStartOptions(command, 'Node to recover (default: the affected node)')
-    .option(
-      '--runbook <name>',
-      'Built-in or custom runbook to start, such as EtcdRecovery (default: based on the diagnosis)',
-    )
-    .option(
-      '--break-glass',
-      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
-    );
+  addStartOptions(command, 'Node to recover (default: the affected node)').option(
+    '--runbook <name>',
+    'Built-in or custom runbook to start, such as EtcdRecovery (default: based on the diagnosis)',
+  );
+  addParameterOption(command).option(
+    '--break-glass',
+    'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
+  );
   addReplaceOptions(addSupersedeOptions(command)).option(
     '--host-key <fingerprint>',
     "The new machine's SSH host key, as shown on its console: SHA256:…",
@@ -36,6 +36,7 @@ export const declareRecover: Declare = (parent) => {
         'Recover master-1 and follow the recovery until it finishes',
       ],
       ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'Use a specific runbook, regardless of the diagnosis'],
+      ['cpr recover prod-eu-1 --runbook FreeDisk --param days=7', 'Start a custom runbook with a parameter'],
       [
         'cpr recover prod-eu-1 --replace master-2 --with 10.0.0.24',
         'Replace a dead master with a blank machine',

@@ -1,6 +1,7 @@
 import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
 import type { RestoreChoices } from '../../../domain/run/choices/restore.ts';
 import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
+import { parseParameters } from '../../../domain/run/scripted/parameters.ts';
 import { recoveries, runbookNamed } from '../../../domain/runbooks/index.ts';
 import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
@@ -9,18 +10,18 @@ import type { ExitCode } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { connectFor, requireKnown } from '../../inventory/require-known.ts';
-import { knownNames } from '../../render/known-names.ts';
 import { formatTime } from '../../render/time.ts';
 import { chooseRecovery, type ChosenRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { requireParameters, requireRunbook } from '../../runs/require-runbook.ts';
 import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { choicesOf } from './difference-options.ts';
+import { type ParameterOptions, parameterTexts } from './parameter-options.ts';
 import { replacementOf, type ReplaceOptions } from './replace-options.ts';
 
-export interface RecoverOptions extends StartOptions, RestoreChoices, DifferenceChoices {
-  runbook?: string;
+export interface RecoverOptions extends StartOptions, RestoreChoices, DifferenceChoices, ParameterOptions {
   supersede?: boolean;
   reason?: string;
   key?: string;
@@ -33,7 +34,7 @@ export async function startRecovery(
   cluster: string,
   options: RecoverOptions & ReplaceOptions,
 ): Promise<ExitCode> {
-  await requireRunbook(context, cluster, options.runbook);
+  const parameters = await parametersOf(context, cluster, options);
   requireReason(options);
   const chosen = replacementOf(options) ?? choicesOf(options);
   const gateway = await connectFor(context, cluster);
@@ -46,7 +47,7 @@ export async function startRecovery(
     await requireKnown(context, cluster, replaced ?? options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (chosen) await requireNoneOpen(gateway, cluster);
-  return startRun(context, runbook, cluster, { ...common, ...found });
+  return startRun(context, runbook, cluster, { ...common, ...found, ...(parameters && { parameters }) });
 }
 
 /** The runbook for `cpr recover`: that of the open recovery, if any, or else the one that matches the findings. */
@@ -77,23 +78,18 @@ export async function requireNoneOpen(gateway: Gateway, cluster: string): Promis
   });
 }
 
-/**
- * Checks that the runbook exists, and asks the worker about custom runbooks. A run of a runbook that no
- * worker has would hold the cluster's lock without making progress.
- */
-async function requireRunbook(context: Context, cluster: string, written: string | undefined): Promise<void> {
-  const builtIn = recoveries.map(({ name }) => name);
-  if (written === undefined || builtIn.includes(written)) return;
-  const gateway = await connectFor(context, cluster);
-  const { names, errors } = await gateway.customRunbooks(cluster, {
-    timeoutMs: 20_000,
-    signal: context.io.signal,
-  });
-  if (names.includes(written)) return;
-  throw failure('BadUsage', {
-    what: [`Unknown runbook: ${written}.`, ...errors.map((error) => `On the worker, ${error}.`)].join(' '),
-    next: knownNames('runbooks', written, [...new Set([...names, ...builtIn])]),
-  });
+/** Checks `--runbook`, and returns the values of its parameters. */
+async function parametersOf(context: Context, cluster: string, options: ParameterOptions) {
+  const texts = parameterTexts(options);
+  const { runbook } = options;
+  if (runbook === undefined) return undefined;
+  const declared = await requireRunbook(
+    () => connectFor(context, cluster),
+    cluster,
+    runbook,
+    context.io.signal,
+  );
+  return requireParameters(runbook, declared, parseParameters(declared, texts));
 }
 
 /** Superseding may end another user's recovery, so it requires a reason. */

@@ -103,14 +103,15 @@ export async function requestHealthCheck(
   session: Session,
   cluster: string,
   calledBy: string,
+  alerts: string[] = [],
 ): Promise<{ started: boolean }> {
   const attempt = { place: session.place, cluster, doing: `start a health check of ${cluster}` };
   return translated(attempt, async () => {
     for (let tries = 1; ; tries++) {
-      if (await startCheck(session, cluster, calledBy)) return { started: true };
+      if (await startCheck(session, cluster, calledBy, alerts)) return { started: true };
       try {
         const running = session.client.workflow.getHandle(triggeredCheckId(cluster));
-        await withinDeadline(session, () => running.signal(calledAgainSignal));
+        await withinDeadline(session, () => running.signal(calledAgainSignal, alerts));
         return { started: false };
       } catch (error) {
         if (!hasName(error, 'WorkflowNotFoundError') || tries === MAX_TRIES) throw error;
@@ -120,11 +121,16 @@ export async function requestHealthCheck(
 }
 
 /** Returns false if a check is already running. */
-async function startCheck(session: Session, cluster: string, calledBy: string): Promise<boolean> {
+async function startCheck(
+  session: Session,
+  cluster: string,
+  calledBy: string,
+  alerts: string[],
+): Promise<boolean> {
   const runId = await withinDeadline(session, () =>
     startUnlessOpen(session, 'HealthCheck', {
       workflowId: triggeredCheckId(cluster),
-      args: [{ cluster, propose: true, calledBy } satisfies HealthCheckInput],
+      args: [{ cluster, propose: true, calledBy, alerts } satisfies HealthCheckInput],
       staticSummary: `Check ${cluster}, requested by ${calledBy}`.slice(0, 190),
     }),
   );

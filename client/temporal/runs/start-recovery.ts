@@ -1,4 +1,6 @@
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { assignmentsOf } from '../../../domain/run/scripted/parameters.ts';
+import { parametersIn } from '../../../domain/run/scripted/plan.ts';
 import { runbookNamed } from '../../../domain/runbooks/index.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
 import { failure } from '../../failure.ts';
@@ -36,24 +38,35 @@ export async function startRecovery(
   });
 }
 
-/** Joins the open run only if its runbook and node match: a cluster has one recovery at a time. */
+/** Joins the open run only if its runbook, node and parameters match: a cluster has one recovery at a time. */
 async function join(
   session: Session,
-  { cluster, node }: RecoveryRequest,
+  request: RecoveryRequest,
   runbook: string,
   open: RunSummary,
 ): Promise<StartedRun> {
+  const { cluster } = request;
   const { workflowId, runId, startedAt } = open;
-  const isSameRunbook = open.runbook === runbook;
-  const openNode = isSameRunbook && node ? (await stateOf(session, open)).node : undefined;
-  if (isSameRunbook && (openNode === undefined || openNode === node))
-    return { cluster, workflowId, runId, started: false };
-  const other = openNode === undefined ? open.runbook : `${runbook} for ${openNode}`;
+  const other = open.runbook === runbook ? await describeIfDifferent(session, request, open) : open.runbook;
+  if (other === undefined) return { cluster, workflowId, runId, started: false };
   throw failure('AnotherRecoveryOpen', {
     what: `${other} is already open on ${cluster}. A cluster can have only one recovery at a time.`,
     where: `${workflowId}, since ${formatTime(startedAt, Date.now())}`,
     next: `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to end it.`,
   });
+}
+
+async function describeIfDifferent(
+  session: Session,
+  { node, parameters }: RecoveryRequest,
+  open: RunSummary,
+): Promise<string | undefined> {
+  if (!node && !parameters) return undefined;
+  const state = await stateOf(session, open);
+  if (node && (state.node ?? node) !== node) return `${open.runbook} for ${state.node}`;
+  const values = assignmentsOf(parametersIn(state.plan) ?? state.parameters).join(', ');
+  if (!parameters || values === assignmentsOf(parameters).join(', ')) return undefined;
+  return `${open.runbook} with ${values || 'other parameters'}`;
 }
 
 /** Truncated well below the server's 400-byte limit: inventory names can have 63 and 253 characters. */

@@ -49,7 +49,7 @@ async function receive(
       const gateway = await connect();
       if (resolved.length > 0) await gateway.notifyAlertsResolved(cluster, resolved);
       if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
-      const { started } = await gateway.requestHealthCheck(cluster, caller);
+      const { started } = await gateway.requestHealthCheck(cluster, caller, firing);
       const result = started ? 'health check requested' : 'the pending health check will recheck the cluster';
       return `${shortListOf(firing)} on ${cluster}: ${result}`;
     }),

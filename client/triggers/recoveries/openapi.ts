@@ -7,9 +7,19 @@ import { version } from '../../../worker/version.ts';
 export const recoveryRequestSchema = z
   .strictObject({
     runbook: z
-      .enum(recoveries.map(({ name }) => name))
+      .string()
+      .regex(/^[A-Z][A-Za-z0-9]{1,39}$/, 'expected the name of a runbook, such as EtcdRecovery')
       .optional()
-      .describe('Runbook to start. If omitted, a health check selects the runbook.'),
+      .describe(
+        `Runbook to start: a custom one, or one of ${recoveries.map(({ name }) => name).join(', ')}. If omitted, a health check selects the runbook.`,
+      ),
+    parameters: z
+      .record(
+        z.string(),
+        z.union([z.string(), z.number(), z.boolean()], 'expected a string, an integer or a boolean'),
+      )
+      .optional()
+      .describe('Parameters of the custom runbook that `runbook` names.'),
     node: z.string().min(1).max(253).optional().describe('Node to recover. Defaults to the affected node.'),
     reason: z.string().max(500).optional().describe('Reason, recorded in the report.'),
   })

@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import { phases } from '../../../domain/pages/run-summary.ts';
 import { headingOf } from '../../../domain/pages/summaries.ts';
@@ -6,6 +7,7 @@ import { defaultRecovery, recoveries } from '../../../domain/runbooks/index.ts';
 import { CommandFailure, failure, isFailure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { chooseRecovery, type ChosenRecovery } from '../../runs/choose-recovery.ts';
+import { requireParameters, requireRunbook } from '../../runs/require-runbook.ts';
 import { runPage } from '../../runs/run-view.ts';
 import { followReset } from '../after-reset.ts';
 import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
@@ -86,12 +88,13 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
     return defaultErrorResponse('BadRequest', `Invalid request body: ${firstValidationError(parsed.error)}.`);
   const { node, reason } = parsed.data;
   requireMaster(dependencies, cluster, node);
+  const parameters = await parametersOf(dependencies, cluster, parsed.data);
   const gateway = await dependencies.connect();
   const request: RecoveryRequest = {
     cluster,
     requester: call.caller,
     origin: 'trigger',
-    ...ifDefined({ node, reason }),
+    ...ifDefined({ node, reason, parameters }),
   };
   const { runbook, unrepairable } = await chooseRunbook(gateway, cluster, parsed.data);
   const { started, ...run } = await gateway.startRecovery(
@@ -108,6 +111,18 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
   const sentence = started ? ifStarted : `Joined the open recovery: ${described.sentence}`;
   const body = { ...described, sentence };
   return { status: started ? 202 : 200, headers: { location: described.address }, body };
+}
+
+/** Checks `runbook`, and returns the values of its parameters. */
+async function parametersOf(
+  { connect }: ApiDependencies,
+  cluster: string,
+  { runbook, parameters }: z.output<typeof recoveryRequestSchema>,
+) {
+  if (runbook !== undefined)
+    return requireParameters(runbook, await requireRunbook(connect, cluster, runbook), parameters);
+  if (parameters === undefined) return undefined;
+  throw failure('BadUsage', { what: 'Invalid request body: `parameters` requires `runbook`.' });
 }
 
 function describeStart(

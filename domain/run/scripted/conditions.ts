@@ -4,7 +4,9 @@ import type { Reading } from '../../cluster/reading.ts';
 import { evaluatePostconditions, type VerificationResult } from '../postconditions/postcondition.ts';
 import { checkOtherMasters, checkRemediators, checkUnlistedVoters } from '../preflight/masters.ts';
 import { firstPreflightFailure } from '../refusals.ts';
-import type { Condition } from './definition.ts';
+import type { AnyCondition, Condition, ScriptCondition } from './definition.ts';
+import type { ParameterValues } from './parameters.ts';
+import { isScriptCondition } from './structure.ts';
 
 export const nodeReady: Condition = {
   description: 'the Node is Ready',
@@ -53,17 +55,28 @@ export function checkListedMasters(target: MasterObservation, observation: Obser
   return firstPreflightFailure({ observation, target, classes }, [checkOtherMasters, checkRemediators]);
 }
 
+/** What the script of a condition has reported on a master. */
+export type ScriptResults = (condition: ScriptCondition, node: string) => true | string;
+
+interface ConditionInput {
+  parameters?: ParameterValues | undefined;
+  scriptResults?: ScriptResults | undefined;
+}
+
 /** Only `true` passes, because a runbook's code may not have been type-checked. */
 export function evaluateConditions(
-  conditions: readonly Condition[],
+  conditions: readonly AnyCondition[],
   master: MasterObservation,
   observation: Observation,
+  { parameters = {}, scriptResults = () => 'its script was not run' }: ConditionInput = {},
 ): VerificationResult {
   return evaluatePostconditions(
-    conditions.map(({ description, check }) => {
-      const result: unknown = check(master, observation);
+    conditions.map((condition) => {
+      const result: unknown = isScriptCondition(condition)
+        ? scriptResults(condition, master.name)
+        : condition.check(master, observation, parameters);
       return {
-        claim: `${description} on ${master.name}`,
+        claim: `${condition.description} on ${master.name}`,
         fault: result === true ? undefined : String(result),
       };
     }),

@@ -1,12 +1,13 @@
-import { listOf, sentenceCase } from '../../text.ts';
+import { listOf } from '../../text.ts';
 import type { ActivityResult, RunRef } from '../activities.ts';
 import { unknownChoices, withChoices } from '../choices/difference.ts';
 import { createRefusers, type Refusal } from '../refusals.ts';
 import type { DecisionInput } from '../runbook.ts';
 import type { Refuse } from '../verdict.ts';
 import { decideScripted, scriptedRefusals } from './decide.ts';
-import type { PlannedAction, ScriptedDefinition } from './definition.ts';
-import { scriptedRunbook, type ScriptedRunbook, scriptedSteps } from './runbook.ts';
+import type { ScriptedDefinition } from './definition.ts';
+import type { PlannedAction } from './plan.ts';
+import { handOverOf, scriptedRunbook, type ScriptedRunbook, scriptedSteps } from './runbook.ts';
 
 export interface RepairScriptInput extends RunRef {
   action: PlannedAction;
@@ -88,9 +89,6 @@ export function outageRunbook(definition: ScriptedDefinition): ScriptedRunbook {
       return refuse('RunbookNotApplicable', because, []);
     },
     steps,
-    achieved: ({ target, pins: { summary } }) => ({
-      sentence: `${name} is complete on ${target}.`,
-      ...(summary.afterwards && { handOver: sentenceCase(summary.afterwards) }),
-    }),
+    achieved: (plan) => ({ sentence: `${name} is complete on ${plan.target}.`, ...handOverOf(plan) }),
   };
 }

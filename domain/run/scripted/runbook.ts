@@ -1,9 +1,9 @@
-import type { Plan } from '../plan.ts';
+import { sentenceCase } from '../../text.ts';
 import { checkApiReachable } from '../preflight/observation.ts';
-import type { DecisionInput, Runbook } from '../runbook.ts';
+import type { DecisionInput, PlanResult, Runbook } from '../runbook.ts';
 import type { StepDescription } from '../step.ts';
 import { refuse, scriptedRefusals } from './decide.ts';
-import { type ScriptedPlan, scriptRunner } from './definition.ts';
+import { describeParameters, type ScriptedPlan, scriptRunner } from './plan.ts';
 
 export type ScriptedRunbook = Runbook<ScriptedPlan, DecisionInput, never>;
 
@@ -41,25 +41,32 @@ export function scriptedRunbook(name: string): ScriptedRunbook {
     decide: () => refuse('RunbookUnavailable', `${name} is not loaded`, []),
     installation: { yieldsToUpgrade: () => true },
     steps: customSteps,
-    summary: ({ pins: { summary }, proof }) => ({
-      ...summary,
-      done: `All steps of the plan: ${summary.plan}`,
-      success: `Done when ${proof.join('; ')}.`,
-      afterwards: summary.afterwards ?? 'Nothing.',
-    }),
-    achieved: ({ target }) => ({
-      sentence: `${name} is complete on ${target}, and its verification passed.`,
+    summary(plan) {
+      const { summary } = plan.pins;
+      const parameters = describeParameters(plan);
+      const planned = parameters ? `${summary.plan} ${parameters}.` : summary.plan;
+      return {
+        ...summary,
+        plan: planned,
+        done: `All steps of the plan: ${planned}`,
+        success: `Done when ${plan.proof.join('; ')}.`,
+        afterwards: summary.afterwards ?? 'Nothing.',
+      };
+    },
+    achieved: (plan) => ({
+      sentence: `${name} is complete on ${plan.target}, and its verification passed.`,
+      ...handOverOf(plan),
     }),
     changedParameters: ({ pins: before }, { pins: after }) =>
       before.version === after.version ? [] : [`the code of ${name} changed`],
   };
 }
 
+export function handOverOf({ pins: { summary } }: ScriptedPlan): Pick<PlanResult, 'handOver'> {
+  return summary.afterwards ? { handOver: sentenceCase(summary.afterwards) } : {};
+}
+
 /** Only the worker that serves the cluster has the definition of a custom runbook. */
 export function isCustom(runbook: Pick<Runbook, 'steps'>): boolean {
   return runbook.steps === customSteps;
-}
-
-export function isScriptedPlan({ pins }: Plan): boolean {
-  return 'actions' in pins;
 }

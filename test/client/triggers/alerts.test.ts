@@ -20,7 +20,7 @@ const clusters = {
 } as never;
 
 async function listen(t: TestContext, more: Partial<Gateway> = {}) {
-  const checks: [cluster: string, calledBy: string][] = [];
+  const checks: Parameters<Gateway['requestHealthCheck']>[] = [];
   const resolved: [cluster: string, alerts: string[]][] = [];
   const gateway: Partial<Gateway> = {
     requestHealthCheck: async (...called) => ({ started: checks.push(called) === 1 }),
@@ -43,7 +43,9 @@ describe("Alertmanager's webhook", () => {
     const { send, checks, log } = await listen(t);
     const { status, body } = await send(recorded('firing'));
     assert.equal(status, 200);
-    assert.deepEqual(checks, [['simulated-eu-1', 'portal (127.0.0.1)']]);
+    assert.deepEqual(checks, [
+      ['simulated-eu-1', 'portal (127.0.0.1)', ['etcdMembersDown', 'KubeNodeNotReady']],
+    ]);
     const sentence = 'etcdMembersDown and KubeNodeNotReady on simulated-eu-1: health check requested.';
     assert.equal(body.sentence, sentence);
     assert.equal(log.at(-1)?.['msg'], sentence);

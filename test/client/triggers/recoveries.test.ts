@@ -127,7 +127,9 @@ describe('the recoveries API', () => {
     const cases: [method: string, path: string, body: unknown, status: number, expected: RegExp][] = [
       ['POST', '/v1/clusters/other/recoveries', {}, 404, /Cluster other is not in/],
       ['POST', '/v1/clusters/toString/recoveries', {}, 404, /Cluster toString is not in/],
-      ['POST', path, { runbook: 'Reboot' }, 400, /`runbook`/],
+      ['POST', path, { runbook: 'reboot it' }, 400, /`runbook`/],
+      ['POST', path, { parameters: { days: 7 } }, 400, /`parameters` requires `runbook`/],
+      ['POST', path, { runbook: 'EtcdSpace', parameters: { days: 7 } }, 400, /no parameter "days"/],
       ['POST', path, { node: 'master-9' }, 404, /no master master-9\. Known masters: master-0/],
       ['POST', path, { breakGlass: true }, 400, /breakGlass/],
       ['POST', path, ['lab'], 400, /expected object/],
@@ -140,6 +142,26 @@ describe('the recoveries API', () => {
       assert.match(errorResponseSchema.parse(response.body).error.message, expected);
     }
     assert.equal((await ask('POST', path)).status, 503);
+  });
+
+  it('starts a custom runbook only with valid parameters', async (t) => {
+    const days = { type: 'integer', min: 1, description: 'Age' } as const;
+    const force = { type: 'boolean', default: false, description: 'Force' } as const;
+    const { ask, requests } = await open(t, {
+      customRunbooks: async () => ({ names: ['Tune'], errors: [], parameters: { Tune: { days, force } } }),
+    });
+    for (const body of [
+      { runbook: 'Reboot' },
+      { runbook: 'Tune' },
+      { runbook: 'Tune', parameters: { days: '7' } },
+      { runbook: 'Tune', parameters: { days: [7] } },
+    ])
+      assert.equal((await ask('POST', path, { body })).status, 400, JSON.stringify(body));
+    const { status } = await ask('POST', path, { body: { runbook: 'Tune', parameters: { days: 7 } } });
+    assert.deepEqual(
+      [status, requests.map(([{ parameters }, runbook]) => [runbook, parameters])],
+      [202, [['Tune', { days: 7, force: false }]]],
+    );
   });
 
   it('returns 404 for an unknown recovery', async (t) => {
@@ -174,6 +196,6 @@ describe('the recoveries API', () => {
     }
     const { properties } =
       body.paths['/v1/clusters/{cluster}/recoveries'].post.requestBody.content['application/json'].schema;
-    assert.deepEqual(Object.keys(properties), ['runbook', 'node', 'reason']);
+    assert.deepEqual(Object.keys(properties), ['runbook', 'parameters', 'node', 'reason']);
   });
 });

@@ -4,6 +4,7 @@ import type { FileChange } from '../../../domain/cluster/host/changes.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { causesIn } from '../../../domain/diagnosis/repairs/causes.ts';
+import { evaluateConditions } from '../../../domain/run/scripted/conditions.ts';
 import { configurationRepair as repair } from '../../../domain/runbooks/configuration-repair/runbook.ts';
 import { configurationRollback as rollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
 import {
@@ -54,7 +55,7 @@ describe('a unit that blocks the kubelet', () => {
       const observation = blocked(platforms.kubeadm());
       Object.assign(kubeletOf(observation, 'master-1'), { blocker: unit });
       const master = masterOf(observation, 'master-1');
-      return repair.definition?.preflight?.every(({ check }) => check(master, observation) === true);
+      return evaluateConditions(repair.definition!.preflight!, master, observation).missing.length === 0;
     });
     assert.deepEqual(outcomes, [false, true]);
   });

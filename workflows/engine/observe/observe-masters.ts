@@ -2,6 +2,8 @@ import type { Activities } from '../../../activities/contract.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { DecisionInput, Runbook } from '../../../domain/run/runbook.ts';
+import { customReads, outageReads } from '../../../domain/run/scripted/observation.ts';
+import { isCustom } from '../../../domain/run/scripted/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
 import type { ActivityCalls, StepOptions } from '../procedure.ts';
 import { type Observer, readSettings } from './observer.ts';
@@ -25,11 +27,7 @@ export function observeMasters<Detail extends keyof Activities>(
   return async (observer) => {
     const { request, runId, reads } = observer;
     const { cluster } = request;
-    const more = runbook.definition?.repairsOutage && {
-      withHosts: true,
-      withFunctions: true,
-      withDifferences: true,
-    };
+    const more = isCustom(runbook) ? customReads : runbook.definition?.repairsOutage && outageReads;
     const [settings, observation, details] = await Promise.all([
       readSettings(observer),
       reads.observeControlPlane({ cluster, ...more }, { note: `Observe ${cluster}` }),

@@ -1,30 +1,15 @@
 import assert from 'node:assert/strict';
-import { after, afterEach, before, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { failure } from '../../../../activities/common/failure.ts';
-import { createScriptedActivities } from '../../../../activities/scripted/activities.ts';
 import { exitCodes } from '../../../../client/exit-codes.ts';
 import { simulateCluster } from '../../../../sdk/testing.ts';
-import { createActivities } from '../../../../worker/activities.ts';
-import { workflowBundle } from '../../../../worker/bundle.ts';
-import { parseInventory } from '../../../../worker/config/inventory.ts';
-import { loadRunbooks } from '../../../../worker/load-runbooks.ts';
-import { type RunningWorkers, startWorkers } from '../../../../worker/run-worker.ts';
-import { recoveryWorkflowId } from '../../../../workflows/messages.ts';
 import { writeRunbook } from '../../../support/custom-runbook.ts';
-import { typeCommand } from '../../support/approvals/command-line.ts';
 import { until } from '../../support/processes.ts';
 import { recordLast } from '../../support/record-history.ts';
-import { type Recovery, untilApprovalRequest, untilFinished, untilState } from '../../support/recoveries.ts';
-import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts';
-
-const cluster = 'simulated-test';
-const catalog = loadRunbooks();
-/** Like a restart of the worker with these modules. */
-const load = (...files: string[]) => void Object.assign(catalog, loadRunbooks(files));
+import { untilApprovalRequest, untilFinished } from '../../support/recoveries.ts';
+import { serveCustomRunbooks } from './support/site.ts';
 
 describe('a custom runbook', () => {
-  let temporal: TestTemporal;
-  let workers: RunningWorkers;
   /** `master-0 run tune`, for each script that reached a node. */
   let calls: string[];
   let usesPods = false;
@@ -38,57 +23,17 @@ describe('a custom runbook', () => {
     return {};
   }
 
-  before(async () => {
-    temporal = await startTestTemporal();
-    const entry = { simulated: './unused.db', approvals: 'open', policy: { soak: '1s' } };
-    const file = 'clusters.yaml';
-    const inventory = {
-      file,
-      ...parseInventory(JSON.stringify({ clusters: { [cluster]: entry } }), { file, baseDir: '/nowhere' }),
-    };
-    const scripted = createScriptedActivities({
-      catalog,
-      observe,
-      usesPods: () => usesPods,
-      transportOf: () => ({ run }),
-    });
-    workers = await startWorkers({
-      inventory,
-      activities: { ...createActivities(inventory), ...scripted, observeControlPlane: observe },
-      bundle: await workflowBundle(),
-      connection: temporal.nativeConnection,
-      namespace: 'default',
-      shutdownGraceMs: 0,
-    });
-  });
-  afterEach(() =>
-    recovery()
-      .terminate()
-      .catch(() => {}),
-  );
-  after(async () => {
-    await workers.stop();
-    await temporal.close();
+  const { client, load, recovery, cpr, approve, blockedWith, resolve, status } = serveCustomRunbooks({
+    observe,
+    usesPods: () => usesPods,
+    transportOf: () => ({ run }),
   });
 
-  const recovery = () => temporal.client.workflow.getHandle(recoveryWorkflowId(cluster)) as Recovery;
-  async function cpr(command: string, flags = '', expected = 0) {
-    const { code, out, err } = await typeCommand(`${command} ${cluster} ${flags}`, {
-      TEMPORAL_ADDRESS: temporal.server.address,
-    });
-    assert.equal(code, expected, out + err);
-    return (out + err).replaceAll(/\s+/g, ' ');
-  }
   function start(members = '', flags = '') {
     [calls, onCall, faults] = [[], () => {}, () => ({})];
     load(writeRunbook(members));
     return cpr('recover', `--runbook Tune ${flags}`, exitCodes.waiting);
   }
-  const approve = async () => cpr('approve', `--digest ${(await untilApprovalRequest(recovery())).digest}`);
-  const blockedWith = async (error: RegExp) =>
-    (await untilState(recovery(), ({ blocked }) => error.test(blocked?.error ?? ''))).blocked!;
-  const resolve = (action: string) => cpr('resolve', `${action} --reason test`);
-  const status = async () => (await recovery().result()).outcome.status;
   function failAt(failing: string) {
     onCall = (call) => {
       if (call === failing) throw failure('NodeScriptFailed', 'disk full');
@@ -105,7 +50,7 @@ describe('a custom runbook', () => {
     assert.deepEqual(calls, ['master-0 run tune', 'master-1 run tune', 'master-2 run tune']);
     assert.match(report, /Tune\/undo\.sh/);
     assert.match(await cpr('runs', '--runbook Tune'), / Tune /);
-    await recordLast(temporal.client, 'ListRunbooks', 'list-runbooks');
+    await recordLast(client(), 'ListRunbooks', 'list-runbooks');
   });
 
   it('is named in the error if it did not load, or is misspelt', async () => {
