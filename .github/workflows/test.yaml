@@ -48,7 +48,7 @@ jobs:
         uses: actions/cache@v4
         with:
           path: ${{ runner.temp }}/cache.tar
-          key: ${{ inputs.cache }}-${{ hashFiles('lab/binaries/**', 'lab/base/**', 'lib/install/go*.ts', 'worker/local-server/binary.ts', 'worker/local-server/go/*') }}
+          key: ${{ inputs.cache }}-${{ hashFiles('lab/binaries/**', 'lab/base/**', 'lib/install/go*.ts', 'worker/local-server/sources.ts', 'worker/local-server/go/*') }}
       - name: Unpack the cache
         if: steps.cache.outputs.cache-hit == 'true'
         run: |

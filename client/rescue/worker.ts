@@ -12,6 +12,7 @@ import type { Progress } from '../../lib/progress.ts';
 import { createActivities } from '../../worker/activities.ts';
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import type { ChangeGuard } from '../../worker/interceptors/before-changes.ts';
+import { findOrDownloadTemporalBinary } from '../../worker/local-server/binary.ts';
 import { withLocalServer } from '../../worker/local-server/dev.ts';
 import { createLogger } from '../../worker/logger.ts';
 import type { Encryption } from './encryption/encryption.ts';
@@ -62,6 +63,7 @@ export async function withRescueWorker<T>(
   // The database of 0.4.0 is deleted, but a later run must still take over the pauses that its runs left behind.
   cluster.session.hasRunEnded = (runId) => hasRunEnded(state.record, runId);
   const options = {
+    binary: await findOrDownloadTemporalBinary({ progress, signal }),
     inventory,
     activities: createActivities(inventory, { beforeChange: guardChanges(request) }),
     logger: createLogger({ destination: join(state.directory, 'worker.log') }),

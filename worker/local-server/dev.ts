@@ -20,6 +20,8 @@ export interface DevOptions extends Pick<WorkerProcessOptions, 'receiptDirectory
   progress: Progress;
   /** For the worker. */
   logger: Logger;
+  /** The `temporal` CLI. Default: it is found, downloaded or built. */
+  binary?: string;
   /** Persists runs across restarts. Default: `temporal/dev.db` in the cache. */
   dbFile?: string;
   /** `any` avoids the default ports, to which the user's own worker might connect. */
@@ -91,7 +93,7 @@ export function describeDev({ address, uiUrl, inventory }: DevServerInfo): strin
 
 async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const { inventory, progress, signal, dbFile, headless = false } = options;
-  const binary = await resolveTemporalBinary({ progress, signal });
+  const binary = options.binary ?? (await resolveTemporalBinary({ progress, signal }));
   const ports = options.ports === 'any' ? undefined : await choosePorts(options.ports);
   const server = await during(progress, 'Starting Temporal', () =>
     startTemporalServer({ binary, dbFile, durable: true, headless, signal, ...(ports ? { ports } : {}) }),

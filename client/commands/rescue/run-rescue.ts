@@ -19,6 +19,7 @@ import { findMasters, showMasters, withLogins } from './connect.ts';
 import { endRescue, rescueFailure } from './ending.ts';
 import { findNextRepair } from './next-repair.ts';
 import type { RescueOptions } from './options.ts';
+import { warnIfTemporalIsMissing } from './prepare.ts';
 import type { Rescue } from './rescue-context.ts';
 import { allowForSlowMasters } from './slow-masters.ts';
 import { validateOptions, validateRebuildResume, validateResume } from './validate.ts';
@@ -30,6 +31,7 @@ interface Invocation extends Pick<Rescue, 'context' | 'options' | 'runs'> {
 
 export async function runRescue(outer: Context, hosts: string[], options: RescueOptions): Promise<ExitCode> {
   validateOptions(hosts, options);
+  if (options.saveKubeconfig === undefined) await warnIfTemporalIsMissing(outer);
   using _ = allowForSlowMasters(outer, options.timeout);
   const stop = new AbortController();
   const context = {

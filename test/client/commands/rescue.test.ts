@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
 import { adviceFor } from '../../../client/commands/rescue/advice.ts';
@@ -32,6 +35,21 @@ describe('cpr rescue', () => {
       assert.equal(await runCommandLine(line.split(' '), terminal.io), exitCodes.usage);
       assert.match(terminal.err(), message);
     });
+
+  it('says that Temporal is missing before it contacts a master', async () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'cpr-rescue-'));
+    const env = { PATH: directory.path, XDG_CACHE_HOME: directory.path };
+    // The missing key ends the command before its first connection.
+    const rescue = async (more = {}) => {
+      const terminal = fakeConsole({ env: { ...env, ...more } });
+      await runCommandLine(['rescue', 'm.invalid', '-i', '/nonexistent'], terminal.io);
+      return terminal.err().replaceAll(/\s+/g, ' ');
+    };
+    assert.match(await rescue(), /temporal .*cpr explain install.* was not found/);
+    assert.match(await rescue({ TEMPORAL_CLI_PATH: '/nowhere' }), /TEMPORAL_CLI_PATH.* was not found/);
+    writeFileSync(join(directory.path, 'temporal'), '#!/bin/sh\necho Server 1.31', { mode: 0o755 });
+    assert.doesNotMatch(await rescue(), /temporal/i);
+  });
 
   it('runs a runbook again for another finding or node, but not for the same fault', () => {
     const rescue = { options: {}, runs: [], attempted: new Set<string>() };
