@@ -33,7 +33,7 @@ import { measureQuorum } from './bench/runbooks/quorum.ts';
 import { measureResume } from './bench/runbooks/resume.ts';
 import { measureRunbook } from './bench/runbooks/runbook.ts';
 import { measureService } from './bench/service.ts';
-import { measureStart } from './bench/start.ts';
+import { measureStart, startTable } from './bench/start.ts';
 import { abortOnInterrupt } from './interrupt.ts';
 
 /**
@@ -77,7 +77,7 @@ and \`ssh cat | age\`. Also reports the worker's memory and a client's write lat
 diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five times each.
 
 rescue: On one broken kubeadm master, time \`cpr diagnose ssh://\` and \`cpr rescue\` up to its approval prompt,
-from the installed package.
+from the archive of cpr.
 
 repairs: On one rebooted kubeadm master, repair a disabled kubelet, an edited manifest and a new address, with a
 script and with a runbook. Time each until the API server is ready. Reports medians of three. Changes the address
@@ -105,7 +105,8 @@ recovery and \`cpr doctor\`. Needs no lab, and takes 20 minutes.
 archive: Diagnose generated must-gathers of 375, 750 and 1500 MB as tar.gz files, and report the peak memory
 and the time per byte relative to the smallest. Needs no lab.
 
-start: Compare the CPU time of \`cpr --help\` from an installed package with that of Node alone. Needs no lab.
+start: Build the archive of cpr and report its size. Time \`cpr --help\` from it, and compare its CPU time with
+that of Node alone. Needs no lab.
 
 Without an argument: Break and recover a lab kubelet three times. In the first run, two workers are killed to
 measure the time from approval to the next action, and from each kill until another worker continues. Then
@@ -115,12 +116,8 @@ afterward.`);
   process.exit(0);
 }
 if (positionals[0] === 'start') {
-  const { help, bareNode } = await measureStart();
-  if (values.output === 'json') console.log(JSON.stringify({ milliseconds: { help, bareNode } }, null, 2));
-  else
-    console.log(
-      `cpr --help ${help.toFixed(0)} ms, bare node ${bareNode.toFixed(0)} ms: ${(help / bareNode).toFixed(1)} x`,
-    );
+  const costs = await measureStart();
+  console.log(values.output === 'json' ? JSON.stringify(costs, null, 2) : startTable(costs));
   process.exit(0);
 }
 const progress = terminalProgress();

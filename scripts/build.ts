@@ -1,4 +1,4 @@
-import { cp, mkdir, realpath, rm } from 'node:fs/promises';
+import { cp, glob, mkdir, realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../lib/process.ts';
 import { workflowBundle } from '../worker/bundle.ts';
@@ -21,18 +21,31 @@ const assetFolders = [
 
 await rm(dist, { recursive: true, force: true });
 // The second pass writes the types of the public API, which keep their comments.
-for (const project of ['tsconfig.build.json', 'sdk/tsconfig.build.json']) {
-  const { code, stdout, stderr } = await run([join(root, 'node_modules/.bin/tsc'), '-p', project], {
-    cwd: root,
-  });
-  if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
-}
+for (const project of ['tsconfig.build.json', 'sdk/tsconfig.build.json']) await tsc('-p', project);
+await removeInternalTypes();
 for (const folder of assetFolders) {
   await cp(join(root, folder), join(dist, folder), { recursive: true, filter: isAsset });
 }
 const { codePath } = await workflowBundle();
 await cp(codePath, join(dist, 'worker', 'workflows.js'));
 await replaceNpmLink();
+
+async function tsc(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await run([join(root, 'node_modules/.bin/tsc'), ...args], { cwd: root });
+  if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** The compiler writes the types of everything that the API's code imports, of which its own types need few. */
+async function removeInternalTypes(): Promise<void> {
+  const api = await Array.fromAsync(glob('dist/sdk/*.d.ts', { cwd: root }));
+  const listed = await tsc('--ignoreConfig', '--listFilesOnly', '--module', 'nodenext', ...api);
+  const needed = new Set(listed.split('\n'));
+  if (!api.every((file) => needed.has(join(root, file))))
+    throw new Error(`Unexpected list of types:\n${listed}`);
+  for await (const file of glob('**/*.d.ts', { cwd: dist }))
+    if (!needed.has(join(dist, file))) await rm(join(dist, file));
+}
 
 function isAsset(file: string): boolean {
   return !file.endsWith('.ts');

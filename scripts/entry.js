@@ -1,5 +1,5 @@
-// Entry point for `npm run demo`, `npm test` and the build during `npm pack`. Installs missing dependencies first. One
-// of them is the Node that runs .ts files, so this file is plain JavaScript for Node 20 and newer.
+// Entry point for the npm scripts that must work in a new clone, and for the build during `npm pack`. Installs missing
+// dependencies first. One of them is the Node that runs .ts files, so this file is plain JavaScript for Node 20 and newer.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -11,6 +11,7 @@ const programs = {
   demo: ['client/main.ts', 'demo'],
   test: ['scripts/test.ts'],
   robustness: ['test/robustness/main.ts'],
+  archive: ['scripts/archive.ts'],
   build: ['scripts/build.ts'],
 };
 const oldestStarter = [20, 0];

@@ -9,7 +9,8 @@ import { abortOnInterrupt } from './interrupt.ts';
 const usage = `Usage: npm run image [-- DIRECTORY]
 
 Builds the worker container image and writes control-plane-recovery-VERSION.tar to DIRECTORY (default: the
-current directory). Requires Linux, root, npm and a Debian mirror, but no container engine.
+current directory). The image contains the result of \`npm run archive\`. Requires Linux, root, npm and a Debian
+mirror, but no container engine.
 `;
 
 process.exitCode = await main();

@@ -2,16 +2,19 @@ import { mkdir, mkdtempDisposable, readdir, rename, rm, writeFile } from 'node:f
 import { dirname, join } from 'node:path';
 import { messageOf } from '../domain/text.ts';
 import { mustRun } from '../lib/process.ts';
-import { during, terminalProgress } from '../lib/progress.ts';
+import { terminalProgress } from '../lib/progress.ts';
+import { buildArchive } from './archive/build.ts';
+import { platformNames, thisPlatform } from './archive/programs.ts';
+import { manifest, packProject } from './archive/project.ts';
 import { CHART, helm } from './chart/helm.ts';
-import { buildWorkerImage, manifest } from './image/build.ts';
-import { packProject } from './image/program.ts';
+import { buildWorkerImage } from './image/build.ts';
 import { abortOnInterrupt } from './interrupt.ts';
 
 const usage = `Usage: node scripts/release.ts TAG
 
-Builds the npm package, the image and the Helm chart in out/release, with their
-checksums. Requires x86-64 Linux, root and micromamba. Publishes nothing.`;
+Builds the archive for each platform, the npm package, the image and the Helm
+chart in out/release, with their checksums. Requires x86-64 Linux, root,
+micromamba and access to Temporal's releases. Publishes nothing.`;
 
 const OUT = join(import.meta.dirname, '../out/release');
 const { name, version } = await manifest();
@@ -48,11 +51,13 @@ async function build(signal: AbortSignal): Promise<void> {
   });
   // Helm and npm choose the same file name.
   await rename(join(into, `${name}-${version}.tgz`), join(into, `${name}-chart-${version}.tgz`));
-  const packed = await during(progress, 'Building the package', () => packProject(into, signal), {
-    usually: '30 s',
-  });
-  await buildWorkerImage({ into, packed, progress, signal });
-  const { stdout } = await mustRun(['sha256sum', ...(await readdir(into))], { cwd: into, signal });
+  const packed = await packProject(into, { progress, signal });
+  for (const platform of platformNames) {
+    const { file } = await buildArchive({ into, packed, platform, temporalFrom: 'github', progress, signal });
+    if (platform === thisPlatform()) await buildWorkerImage({ into, program: file, progress, signal });
+  }
+  const files = (await readdir(into)).filter((file) => !file.endsWith('.sha256'));
+  const { stdout } = await mustRun(['sha256sum', ...files], { cwd: into, signal });
   await writeFile(join(into, 'SHA256SUMS'), stdout);
   await rm(OUT, { recursive: true, force: true });
   await rename(into, OUT);

@@ -31,9 +31,34 @@ jobs:
           path: out/release
           if-no-files-found: error
 
+  # The archives are all built on one machine, so this is the first time that three of them run.
+  archive:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { platform: linux-x64, runner: ubuntu-24.04 }
+          - { platform: linux-arm64, runner: ubuntu-24.04-arm }
+          - { platform: darwin-x64, runner: macos-15-intel }
+          - { platform: darwin-arm64, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - name: Run the simulated demo
+        env:
+          PLATFORM: ${{ matrix.platform }}
+        run: |
+          shasum -a 256 -c cpr-*-"$PLATFORM".tar.gz.sha256
+          tar -xzf cpr-*-"$PLATFORM".tar.gz
+          env -i HOME="$HOME" PATH=/usr/bin:/bin cpr-*-"$PLATFORM"/bin/cpr demo --simulated --yes
+
   # A separate job, so that no dependency runs with write access to the repository.
   draft:
-    needs: build
+    needs: archive
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -18,9 +18,9 @@ export interface RescueTimes {
 const RUNS = 3;
 const faults = ['kubelet-certificate-missing', 'certificates-expired-after-shutdown'];
 
-/** Times the installed package. Every run is by a new user, without caches or state. */
+/** Times the archive. Every run is by a new user, without caches or state. */
 export async function measureRescue(lab: Lab, say: (text: string) => void): Promise<RescueTimes[]> {
-  say('Installing the package');
+  say('Building the archive');
   const { admin, host } = rescuesOn(lab, await installCpr());
   async function median(command: string, until: RegExp): Promise<number> {
     const times: number[] = [];

@@ -1,4 +1,4 @@
-import { cp, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises';
+import { cp, mkdir, rename, rm, stat, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packImage } from '../../lab/base/oci.ts';
 import { ensureCommands } from '../../lab/host/requirements.ts';
@@ -7,11 +7,12 @@ import { isDiskFull, requireSpace } from '../../lib/install/disk.ts';
 import { withLock } from '../../lib/locks.ts';
 import { mustRun } from '../../lib/process.ts';
 import { during, type Progress } from '../../lib/progress.ts';
+import { buildArchive, unpackArchive } from '../archive/build.ts';
+import { manifest } from '../archive/project.ts';
 import { imageDebian } from './debian.ts';
-import { installProgram, packProject } from './program.ts';
 
 export interface WorkerImage {
-  /** The archive. */
+  /** The image, as a tar file. */
   file: string;
   /** "localhost/control-plane-recovery:0.3.0". */
   name: string;
@@ -20,10 +21,10 @@ export interface WorkerImage {
 }
 
 interface BuildOptions {
-  /** The directory that the archive is written to. */
+  /** The directory that the image is written to. */
   into: string;
-  /** The npm package. Default: built from this checkout. */
-  packed?: string;
+  /** The archive of cpr for this machine, which the image contains. Default: built from this checkout. */
+  program?: string | undefined;
   progress: Progress;
   signal?: AbortSignal | undefined;
 }
@@ -44,7 +45,7 @@ const CONFIG = 'etc/cpr';
 /** Needs root, to install Debian packages, but no container engine. */
 export async function buildWorkerImage({
   into,
-  packed,
+  program,
   progress,
   signal,
 }: BuildOptions): Promise<WorkerImage> {
@@ -66,9 +67,8 @@ export async function buildWorkerImage({
     await mkdir(join(rootfs, CONFIG));
     await cp(join(import.meta.dirname, 'start.sh'), join(rootfs, 'opt/start'));
     await symlink('/opt/cpr/bin/cpr', join(rootfs, 'usr/local/bin/cpr'));
-    const install = async () =>
-      installProgram(join(rootfs, 'opt/cpr'), packed ?? (await packProject(work, signal)), signal);
-    await during(progress, `Installing ${project} ${version}`, install, { usually: '1 min' });
+    const archive = program ?? (await buildArchive({ into: work, progress, signal })).file;
+    await unpackArchive(archive, join(rootfs, 'opt/cpr'), signal);
   };
   const pack = () =>
     packImage({
@@ -114,15 +114,4 @@ export async function buildWorkerImage({
       await rm(work, { recursive: true, force: true });
     }
   });
-}
-
-interface Manifest {
-  name: string;
-  version: string;
-  description: string;
-  license: string;
-}
-
-export async function manifest(): Promise<Manifest> {
-  return JSON.parse(await readFile(join(import.meta.dirname, '../../package.json'), 'utf8')) as Manifest;
 }

@@ -46,8 +46,9 @@ export const inParallel: Runner = async (suites, context) => {
   return merge(await Promise.all(suites.map(({ files }) => nodeTest({ ...options, files }, context))));
 };
 
-export const inIsolation: Runner = (suites, context) =>
-  nodeTest({ files: filesOf(suites), flags: [], timeoutMinutes: 10 }, context);
+/** Lets the files share what takes long to build. */
+export const inOneProcess: Runner = (suites, context) =>
+  nodeTest({ files: filesOf(suites), flags: ['--test-isolation=none'], timeoutMinutes: 10 }, context);
 
 export const onTemporal: Runner = async (suites, context) => {
   const options = { files: filesOf(suites), flags: ['--test-concurrency=3'], timeoutMinutes: 10 };

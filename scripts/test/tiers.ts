@@ -1,5 +1,5 @@
 import {
-  inIsolation,
+  inOneProcess,
   inParallel,
   inVirtualMachine,
   onLab,
@@ -72,10 +72,10 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'installed',
-    description: 'the npm package, installed outside the checkout',
+    description: 'the archive and the npm package, outside the checkout',
     onRequest: true,
     suites: [suite('installed/**/*')],
-    run: inIsolation,
+    run: inOneProcess,
   },
   {
     name: 'tutorial',

@@ -7,18 +7,21 @@ import { readRelease, releaseNames } from '../../activities/shell/released.ts';
 import type * as NodeScripts from '../../activities/shell/scripts.ts';
 import type { NodeScriptName } from '../../domain/run/node-scripts.ts';
 import { mustRun, run } from '../../lib/process.ts';
-import { installed, type Installed, packed, root } from './support/install.ts';
+import { sharedPackage } from './support/archive.ts';
+import { installed, type Installed, root } from './support/install.ts';
+
+const place = await mkdtemp(join(tmpdir(), 'cpr package '));
+// Starts now, so that it overlaps with the build of the archive. `before` reports a failure.
+const installing = sharedPackage().then((file) => installed(file, join(place, 'prefix')));
+installing.catch(() => {});
 
 describe('the package, installed outside any checkout', () => {
-  let place: string;
   let files: string[];
   let product: Installed;
 
   before(async () => {
-    place = await mkdtemp(join(tmpdir(), 'cpr package '));
-    const file = await packed(root, place);
-    files = (await mustRun(['tar', 'tzf', file])).stdout.trim().split('\n');
-    product = await installed(file, join(place, 'prefix'));
+    product = await installing;
+    files = (await mustRun(['tar', 'tzf', await sharedPackage()])).stdout.trim().split('\n');
   });
   after(() => rm(place, { recursive: true, force: true }));
 

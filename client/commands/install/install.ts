@@ -8,7 +8,7 @@ export const declareInstall: Declare = (parent) => {
     .command('install')
     .summary('Install or upgrade the services on this host')
     .description(
-      'Install PostgreSQL, Temporal, the worker and the approval page as systemd services, with certificates that are renewed automatically. Run it as root on a host that is not one of the masters.\n\nThe command shows its changes and asks for confirmation. It does not change other databases, an existing inventory, or an installation that was made by hand.\n\nRun it again after you upgrade the package, or to continue after an interruption. See `cpr explain systemd` for the guide.',
+      'Install PostgreSQL, Temporal, the worker and the approval page as systemd services, with certificates that are renewed automatically. Run it as root on a host that is not one of the masters.\n\nThe command shows its changes and asks for confirmation. It does not change other databases, an existing inventory, or an installation that was made by hand.\n\nThe services run this copy of cpr, so unpack the archive as root in /usr/local/lib first. Run the command again to upgrade to a new version, or to continue after an interruption. See `cpr explain systemd` for the guide.',
     )
     .option(
       '--url <url>',

@@ -46,7 +46,7 @@ export async function requireSystemProgram(program: string): Promise<void> {
   if (problem === undefined) return;
   throw setupRefused(
     `The services cannot use ${program}: ${problem}.`,
-    'As root and with umask 022, run `npm install -g --prefix /usr/local PACKAGE`, then `/usr/local/bin/cpr install`.',
+    'Unpack the archive with `sudo tar -xzf ARCHIVE -C /usr/local/lib`, and run the `bin/cpr install` of that copy. See `cpr explain systemd`.',
   );
 }
 

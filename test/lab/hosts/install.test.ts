@@ -9,7 +9,7 @@ import { terminalProgress } from '../../../lib/progress.ts';
 import { newPhone } from '../../temporal/page/phone.ts';
 import {
   hostAddress,
-  installPackage,
+  installArchive,
   output,
   shell,
   startBareHost,
@@ -31,7 +31,7 @@ const progress = terminalProgress();
 // Each test continues where the previous one ended.
 describe('cpr install on a fresh host', () => {
   let runId: string;
-  before(() => startBareHost({ progress }).then(installPackage));
+  before(() => startBareHost({ progress }).then(installArchive));
   after(() => labDown({ progress }));
 
   it('changes nothing without root, without confirmation, or in a dry run', async () => {
@@ -55,7 +55,7 @@ describe('cpr install on a fresh host', () => {
     await output('sudo userdel cpr');
   });
 
-  it('leads from the package to running services, without a cluster', async (t) => {
+  it('leads from the archive to running services, without a cluster', async (t) => {
     const screen = await output(`umask 077; ${INSTALL} --yes 2>&1`);
     t.diagnostic(screen);
     assert.match(screen, /cpr-admin setup[^]*\/enroll/);
@@ -124,9 +124,9 @@ describe('cpr install on a fresh host', () => {
     assert.equal(await waitingRun(), runId);
   });
 
-  it('restarts only the worker and the page after a package upgrade', async () => {
+  it('restarts only the worker and the page after an upgrade', async () => {
     const inventory = await output('sudo cat /etc/cpr/clusters.yaml');
-    await installPackage();
+    await installArchive();
     assert.deepEqual(await changesOf('sudo cpr install --yes'), [
       'restart cpr-worker.service',
       'restart cpr-serve.service',
@@ -166,7 +166,7 @@ describe('cpr install on a fresh host', () => {
   });
 
   it('refuses a manual installation until it is moved away', async () => {
-    await asRoot(`cd /usr/local/lib/node_modules/control-plane-recovery/dist/deploy/systemd
+    await asRoot(`cd /usr/local/lib/cpr-*/dist/deploy/systemd
       cp cpr-{worker,serve}.service /etc/systemd/system/
       cp cpr-temporal.service /etc/systemd/system/temporal.service
       for name in sysusers tmpfiles; do install -D $name.conf /etc/$name.d/cpr.conf; done

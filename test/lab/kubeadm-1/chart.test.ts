@@ -12,6 +12,7 @@ import { PLAIN_VALUES } from '../../../scripts/chart/plain-manifests.ts';
 import { buildWorkerImage } from '../../../scripts/image/build.ts';
 import type { KubeletAuthRecovery } from '../../../workflows/kubelet-auth-recovery/workflow.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
+import { sharedArchive } from '../../installed/support/archive.ts';
 import { noRelease, releasedFile } from '../../support/released.ts';
 import { untilState } from '../../temporal/support/recoveries.ts';
 import { admitWorkloads, type Namespace, NODE, onNode } from '../support/chart/namespace.ts';
@@ -25,7 +26,12 @@ describe('On a kubeadm cluster, in a restricted namespace', { skip: withoutHelm 
   let lab: Lab;
   before(async () => {
     await using directory = await mkdtempDisposable(join(tmpdir(), 'cpr-chart-'));
-    const build = () => buildWorkerImage({ into: directory.path, progress: silentProgress() });
+    const build = async () =>
+      buildWorkerImage({
+        into: directory.path,
+        program: (await sharedArchive()).file,
+        progress: silentProgress(),
+      });
     const image = process.env['CPR_TEST_IMAGE'] ?? (await build()).file;
     lab = await useLab(exclusive(labs['kubeadm-1']));
     await admitWorkloads(lab);

@@ -8,6 +8,7 @@ import { silentProgress } from '../../../lib/progress.ts';
 import { buildWorkerImage } from '../../../scripts/image/build.ts';
 import type { KubeletAuthRecovery } from '../../../workflows/kubelet-auth-recovery/workflow.ts';
 import { recoveryWorkflowId } from '../../../workflows/messages.ts';
+import { sharedArchive } from '../../installed/support/archive.ts';
 import { untilApprovalRequest } from '../../temporal/support/recoveries.ts';
 import { whileBroken } from '../faults/broken.ts';
 import { firewallRules } from '../faults/scripted-fault.ts';
@@ -29,7 +30,8 @@ const broken = 'master-1';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-image-'));
 after(() => rmSync(directory, { recursive: true, force: true }));
-const image = await buildWorkerImage({ into: directory, progress: silentProgress() });
+const { file: program } = await sharedArchive();
+const image = await buildWorkerImage({ into: directory, program, progress: silentProgress() });
 const fixture = await useFixture(labs['no-operators']);
 const { lab, temporal } = fixture;
 const reachable = await exposeToLab(lab, temporal.server.address);

@@ -15,7 +15,7 @@ import { createNode, inNode, startNode } from '../../../lab/node/node.ts';
 import { addressOf, INFRA, labSettings, LOGIN_USER } from '../../../lab/settings.ts';
 import { mustRun, type RunOptions, type RunResult } from '../../../lib/process.ts';
 import type { TaskOptions } from '../../../lib/progress.ts';
-import { installed, packed, root } from '../../installed/support/install.ts';
+import { sharedArchive } from '../../installed/support/archive.ts';
 
 /** One lab node with Debian and systemd, and without Kubernetes or a route to the internet. */
 process.env['CPR_LAB_NAME'] ??= 'install';
@@ -31,7 +31,6 @@ export const hostAddress = addressOf(settings, INFRA);
 /** What an administrator would carry to such a host, here and on the node. */
 const media = join(settings.dir, 'media');
 const MEDIA = '/opt/lab/images';
-const PACKAGE = 'lib/node_modules/control-plane-recovery';
 export const TEMPORAL_BUILD = `${MEDIA}/temporal`;
 
 /** Runs a script as an ordinary user who may use sudo. */
@@ -56,7 +55,7 @@ export async function startBareHost(options: TaskOptions): Promise<void> {
   const [baseRoot, { server, sql }] = [await ensureDebian(options), await ensureTemporalServer(options)];
   await cp(server, join(media, 'temporal/temporal-server'));
   await cp(sql, join(media, 'temporal/temporal-sql-tool'));
-  await Promise.all([mirrorPostgres(baseRoot), stagePackage()]);
+  await Promise.all([mirrorPostgres(baseRoot), stageArchive()]);
   createNode(settings, INFRA, { baseRoot, imagesDir: media, pauseImage: PAUSE_IMAGE }, [
     { path: 'etc/hosts', content: `127.0.0.1 localhost ${INFRA}\n` },
     { path: 'etc/apt/sources.list', content: `deb [trusted=yes] file:${MEDIA}/debs ./\n` },
@@ -72,17 +71,16 @@ export async function startBareHost(options: TaskOptions): Promise<void> {
   await output('sudo rm -f /etc/apt/sources.list.d/*; sudo apt-get update');
 }
 
-/** The node cannot reach a registry, so `npm install -g` has run outside it, and this copies the result. */
-export async function installPackage(): Promise<void> {
-  await output(`sudo cp -a --remove-destination ${MEDIA}/prefix/lib /usr/local/
-    sudo ln -sf ../${PACKAGE}/bin/cpr /usr/local/bin/`);
+/** Runs the commands of deploy/systemd/README.md. The umask must not keep the services from reading the files. */
+export async function installArchive(): Promise<void> {
+  const { name } = await sharedArchive();
+  await output(`umask 077; sudo tar -xzf ${MEDIA}/${name}.tar.gz -C /usr/local/lib
+    sudo ln -sf /usr/local/lib/${name}/bin/cpr /usr/local/bin/cpr`);
 }
 
-async function stagePackage(): Promise<void> {
-  const [prefix, given] = [join(media, 'prefix'), process.env['CPR_TEST_PACKAGE']];
-  if (!given) return void (await installed(await packed(root, media), prefix));
-  await mkdir(join(prefix, PACKAGE), { recursive: true });
-  await mustRun(['cp', '-aT', given, join(prefix, PACKAGE)]);
+async function stageArchive(): Promise<void> {
+  const { file, name } = await sharedArchive();
+  await cp(file, join(media, `${name}.tar.gz`));
 }
 
 /** An apt repository with PostgreSQL and the dependencies that the node lacks. */

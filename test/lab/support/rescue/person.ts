@@ -1,63 +1,26 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  appendFileSync,
-  chmodSync,
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Lab } from '../../../../lab/lab.ts';
-import { mustRun, run } from '../../../../lib/process.ts';
-import { silentProgress } from '../../../../lib/progress.ts';
+import { run } from '../../../../lib/process.ts';
 import { poll } from '../../../../lib/wait.ts';
-import { resolveTemporalBinary } from '../../../../worker/local-server/binary.ts';
-import { installed, packed, root } from '../../../installed/support/install.ts';
-
-const UID = '47000';
-
-const atExit = new DisposableStack();
-process.once('exit', () => atExit.dispose());
+import { unpackedArchive } from '../../../installed/support/archive.ts';
+import { atExit, ordinaryUser, type UserOptions } from '../../../installed/support/user.ts';
 
 export type Person = Awaited<ReturnType<typeof newPerson>>;
 
-function sharedDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'cpr-person-'));
-  chmodSync(directory, 0o755);
-  atExit.defer(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
-
-/** Installs the package, and returns a PATH with `cpr` and `temporal`. Any user must be able to run `existing`. */
+/** Unpacks the archive, and returns a PATH with its `cpr`. `existing` is the bin/ of one that any user can run. */
 export async function installCpr(existing = process.env['CPR_TEST_BIN']): Promise<string> {
-  const prefix = sharedDirectory();
-  if (existing === undefined) await installed(await packed(root, prefix), prefix);
-  copyFileSync(await resolveTemporalBinary({ progress: silentProgress() }), join(prefix, 'temporal'));
-  return `${existing ?? join(prefix, 'bin')}:${prefix}:/usr/bin:/bin`;
+  return `${existing ?? join(await unpackedArchive(), 'bin')}:/usr/bin:/bin`;
 }
 
-/** An ordinary user whose home has only an SSH key. The account exists only in the mount namespace of each command. */
-export async function newPerson(lab: Lab, path: string, name = 'ada') {
-  const directory = sharedDirectory();
-  const [home, passwd] = [join(directory, name), join(directory, 'passwd')];
-  writeFileSync(passwd, `${readFileSync('/etc/passwd', 'utf8')}${name}:x:${UID}:${UID}::${home}:/bin/bash\n`);
-  mkdirSync(join(home, '.ssh'), { recursive: true, mode: 0o700 });
-  copyFileSync(join(lab.dir, 'ssh/id'), join(home, '.ssh/id_ed25519'));
-  writeFileSync(join(home, '.ssh/known_hosts'), '');
-  await mustRun(['chown', '-R', `${UID}:${UID}`, home]);
-  const asUser = (...argv: string[]) =>
-    [
-      ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/passwd && exec "$@"', passwd],
-      ['setpriv', `--reuid=${UID}`, `--regid=${UID}`, '--clear-groups'],
-      ['env', '-i', '-C', home, `HOME=${home}`, `USER=${name}`, `PATH=${path}`, 'TERM=xterm', ...argv],
-    ].flat();
+/** An ordinary user whose home has only an SSH key. */
+export async function newPerson(lab: Lab, path: string, options: Pick<UserOptions, 'name' | 'network'> = {}) {
+  const files = { '.ssh/id_ed25519': readFileSync(join(lab.dir, 'ssh/id')), '.ssh/known_hosts': '' };
+  const { home, asUser } = await ordinaryUser({ ...options, path, files });
   return {
     home,
     /** Without a terminal. */

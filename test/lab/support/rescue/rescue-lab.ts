@@ -24,10 +24,10 @@ export function rescuesOn(lab: Lab, path: string) {
     lab,
     sh,
     host: (node = 'master-0') => `core@${lab.address(node)}`,
-    stranger: (name?: string) => newPerson(lab, path, name),
+    stranger: (name?: string) => newPerson(lab, path, { name }),
     /** Has already confirmed the host keys. */
     admin: async (name?: string) => {
-      const person = await newPerson(lab, path, name);
+      const person = await newPerson(lab, path, { name });
       person.trustHostKeys();
       return person;
     },
