@@ -49,7 +49,7 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
 
   before(async () => {
     archive = await sharedArchive();
-    const programs = await onlyPrograms(...'sh readlink uname tar gzip mkdir ln cp'.split(' '));
+    const programs = await onlyPrograms('mkdir', 'ln', 'cp');
     user = await ordinaryUser({ path: programs, network: await loopbackOnly(), files });
     folder = join(user.home, 'opt with spaces', archive.name);
     await sh(`mkdir 'opt with spaces'; tar -xzf ${archive.file} -C opt*; ln -s opt*/*/bin/cpr cpr`);

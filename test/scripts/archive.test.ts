@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -8,7 +8,7 @@ import { mustRun, run } from '../../lib/process.ts';
 import { loadableFiles, lockedPackages, productionDependencies } from '../../scripts/archive/dependencies.ts';
 import { licenseSection } from '../../scripts/archive/licenses.ts';
 import { platformNames, platforms } from '../../scripts/archive/programs.ts';
-import { root } from '../../scripts/archive/project.ts';
+import { manifest, root } from '../../scripts/archive/project.ts';
 import { filesIn, writeTarGz } from '../../scripts/archive/tar.ts';
 
 function directoryWith(t: TestContext, files: Record<string, string>): string {
@@ -58,7 +58,7 @@ test("only the SDK's workflow bundler refers to a package that the archive leave
   const included = await productionDependencies();
   const locked = Object.entries(await lockedPackages()).filter(([path, { dev }]) => path !== '' && !dev);
   const leftOut = new Set(locked.map(([path]) => path.split('node_modules/').at(-1)));
-  for (const { manifest } of included) leftOut.delete(manifest.name);
+  for (const each of included) leftOut.delete(each.manifest.name);
   const imports = /(?:require(?:\.resolve)?\(|import\(|from |import )['"]((?:@[\w.-]+\/)?[\w.-]+)/g;
   const referring = loadableFiles(included, platforms['linux-x64'].bridge)
     .map(({ path }) => path)
@@ -113,6 +113,14 @@ test('an unknown platform is a usage error', async () => {
     (await run([process.execPath, 'scripts/archive.ts', '--platform=win32-x64'], { cwd: root })).code,
     2,
   );
+});
+
+test('the manual names the archive of this version', async () => {
+  const pages = globSync(['README.md', '{docs,deploy}/**/*.md'], { cwd: root });
+  const named = pages.flatMap(
+    (page) => readFileSync(join(root, page), 'utf8').match(/(?<=\bcpr-)[\d.]+(?=-linux)/g) ?? [],
+  );
+  assert.deepEqual([...new Set(named)], [(await manifest()).version]);
 });
 
 test('a release waits until the archive of each platform has run there', () => {

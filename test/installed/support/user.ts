@@ -21,8 +21,12 @@ export function sharedDirectory(): string {
   return directory;
 }
 
-/** A directory for the PATH with only these programs of this machine. /usr/bin may also have Node and npm. */
-export async function onlyPrograms(...names: string[]): Promise<string> {
+/** What the archive needs of the system, apart from OpenSSH. */
+const BASIC_PROGRAMS = ['sh', 'bash', 'cat', 'sleep', 'readlink', 'uname', 'tar', 'gzip'];
+
+/** A directory for the PATH with only the basic programs and these. /usr/bin may also have Node and npm. */
+export async function onlyPrograms(...more: string[]): Promise<string> {
+  const names = [...BASIC_PROGRAMS, ...more];
   const directory = sharedDirectory();
   const { stdout } = await mustRun(['sh', '-ec', 'for name; do command -v "$name"; done', 'sh', ...names]);
   for (const file of stdout.trim().split('\n')) symlinkSync(file, join(directory, basename(file)));

@@ -9,11 +9,8 @@ import { newPerson } from '../../support/rescue/person.ts';
 import { approve, hostKeyPrompt, rescuesOn } from '../../support/rescue/rescue-lab.ts';
 import { exclusive, labs, useLab } from '../../support/use-lab.ts';
 
-/** What docs/install.md requires, followed by what the test itself runs as the user. */
-const path = await onlyPrograms(
-  ...'sh readlink tar gzip sha256sum ssh ssh-keygen'.split(' '),
-  ...'cp script stty grep'.split(' '),
-);
+// `cpr` needs the first two, and the test the others.
+const path = await onlyPrograms('ssh', 'ssh-keygen', 'sha256sum', 'cp', 'script', 'stty', 'grep');
 const archive = await sharedArchive();
 const { lab, host, apply, expectRescued } = rescuesOn(await useLab(exclusive(labs['kubeadm-1'])), path);
 
