@@ -16,6 +16,8 @@ export interface Locked {
 }
 
 export interface Dependency {
+  /** "node_modules/yaml". */
+  path: string;
   manifest: Manifest;
   /** All of its files, including those that the archive leaves out. */
   files: Entry[];
@@ -58,7 +60,7 @@ export async function productionDependencies(project = root): Promise<Dependency
     const installed = await manifest(join(project, path)).catch(() => undefined);
     if (installed?.version !== version)
       throw new Error(`${path} is not installed in version ${version}. Run \`npm ci --ignore-scripts\`.`);
-    return { manifest: installed, files: filesIn(join(project, path), path) };
+    return { path, manifest: installed, files: filesIn(join(project, path), path) };
   };
   return Promise.all(neededPackages(locked).map(read));
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { VERSION as TEMPORAL_VERSION } from '../../worker/local-server/sources.ts';
 import type { Dependency } from './dependencies.ts';
 import { manifest, root } from './project.ts';
@@ -33,17 +33,23 @@ export async function thirdPartyLicenses(node: string, dependencies: readonly De
 }
 
 /** Throws if the package's license is unknown, so that nothing is distributed without one. */
-export function licenseSection({ manifest: { name, version, license, author }, files }: Dependency): string {
-  const own = files.flatMap((file) =>
-    'from' in file && LICENSE_FILE.test(basename(file.path)) ? readFileSync(file.from, 'utf8') : [],
+export function licenseSection({
+  path,
+  manifest: { name, version, license, author },
+  files,
+}: Dependency): string {
+  const found = files.flatMap((file) =>
+    'from' in file && LICENSE_FILE.test(basename(file.path)) ? file : [],
   );
   const holder = (typeof author === 'object' ? author.name : author) ?? `the authors of ${name}`;
-  const text = own.length > 0 ? [...new Set(own)].join('\n\n') : standardText(license, holder);
-  if (text === undefined)
+  // A license in a subdirectory covers only the code there.
+  const standard = found.some((file) => dirname(file.path) === path) ? '' : standardText(license, holder);
+  if (standard === undefined)
     throw new Error(
       `${name} has no license file. Add the text of its license (${license}) in ${import.meta.filename}.`,
     );
-  return `${name} ${version}\n\n${text}`;
+  const texts = new Set([standard, ...found.map(({ from }) => readFileSync(from, 'utf8'))]);
+  return [`${name} ${version}`, ...texts].filter(Boolean).join('\n\n');
 }
 
 function standardText(license: string, holder: string): string | undefined {

@@ -78,7 +78,7 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
     assert.deepEqual(readdirSync(join(user.home, 'demo')), ['.cache']);
   });
 
-  it("plans a team's runbook on the worker, and shows the plan on the page", async (t) => {
+  it("runs a team's runbook on the worker, and shows its plan on the page", async (t) => {
     const [command = '', ...args] = user.asUser('./cpr', 'dev', '-o', 'json');
     const dev = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     const ended = once(dev, 'exit');
@@ -86,11 +86,14 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
     const [line] = await Promise.race([once(createInterface({ input: dev.stdout }), 'line'), ended]);
     const { address, approvalPage } = JSON.parse(line) as { address?: string; approvalPage?: string };
     assert.ok(address, `cpr dev did not start: ${line}`);
-    const recover = `./cpr recover simulated-prod --runbook Tune --address ${address} -o json`;
-    const { state } = JSON.parse((await sh(recover, exitCodes.waiting)).stdout);
-    const page = `${approvalPage}/clusters/simulated-prod/runs/${state.runId}`;
+    const cpr = async (line: string, expected = 0) =>
+      (await sh(`./cpr ${line} simulated-prod --address ${address} -o json`, expected)).stdout;
+    await cpr('recover --runbook Tune --node master-0', exitCodes.waiting);
+    const { runId, state } = JSON.parse(await cpr('status', exitCodes.waiting));
+    const page = `${approvalPage}/clusters/simulated-prod/runs/${runId}`;
     const { stdout } = await node(`console.log(await (await fetch('${page}')).text())`);
     assert.match(stdout, /Raise the limit/);
+    assert.match(await cpr(`approve --digest ${state.digest} --wait`), /"healed"/);
   });
 
   it('tests and type-checks the example runbook, through a link in node_modules', async () => {
