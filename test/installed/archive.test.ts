@@ -86,8 +86,8 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
     const [line] = await Promise.race([once(createInterface({ input: dev.stdout }), 'line'), ended]);
     const { address, approvalPage } = JSON.parse(line) as { address?: string; approvalPage?: string };
     assert.ok(address, `cpr dev did not start: ${line}`);
-    const cpr = async (line: string, expected = 0) =>
-      (await sh(`./cpr ${line} simulated-prod --address ${address} -o json`, expected)).stdout;
+    const cpr = async (words: string, expected = 0) =>
+      (await sh(`./cpr ${words} simulated-prod --address ${address} -o json`, expected)).stdout;
     await cpr('recover --runbook Tune --node master-0', exitCodes.waiting);
     const { runId, state } = JSON.parse(await cpr('status', exitCodes.waiting));
     const page = `${approvalPage}/clusters/simulated-prod/runs/${runId}`;

@@ -64,9 +64,7 @@ test("only the SDK's workflow bundler refers to a package that the archive leave
     .map(({ path }) => path)
     .filter((path) => /\.[cm]?js$/.test(path))
     .filter((path) =>
-      readFileSync(join(root, path), 'latin1')
-        .matchAll(imports)
-        .some(([, name]) => leftOut.has(name)),
+      [...readFileSync(join(root, path), 'latin1').matchAll(imports)].some(([, name]) => leftOut.has(name)),
     );
   const sdk = 'node_modules/@temporalio/worker/lib/workflow';
   assert.deepEqual(referring.toSorted(), [`${sdk}/bundler.js`, `${sdk}/bundler/patch-module-cache.js`]);
