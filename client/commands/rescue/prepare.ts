@@ -8,7 +8,7 @@ import {
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
-import { wrap } from '../../render/text.ts';
+import { wrap, wrapKeepingCode } from '../../render/text.ts';
 import { printNote, printResult } from '../../terminal/output.ts';
 import { progressOf } from '../../terminal/show-progress.ts';
 
@@ -37,5 +37,5 @@ export async function warnIfTemporalIsMissing(context: Context): Promise<void> {
     (error: unknown) => `A repair will not be able to start. ${messageOf(error)}`,
   );
   signal.throwIfAborted();
-  if (warning) printNote(context, `${wrap(warning)}\n`);
+  if (warning) printNote(context, `${wrapKeepingCode(warning)}\n`);
 }
