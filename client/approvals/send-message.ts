@@ -14,7 +14,6 @@ import { requireOpenRun } from '../runs/find-run.ts';
 import { viewOf } from '../runs/run-view.ts';
 import { printResult } from '../terminal/output.ts';
 import type { StatementOptions } from './options.ts';
-import { buildStatement, printForPasting } from './statement.ts';
 
 /** A message from a user to a run: an approval response, or a command such as abort. */
 export interface Message<Sent> {
@@ -69,6 +68,8 @@ export async function sendTo<Sent>(
   { intent, name, check, send }: Message<Sent>,
   options: StatementOptions,
 ): Promise<boolean> {
+  // It loads every runbook, which `cpr --help` must not wait for.
+  const { buildStatement, printForPasting } = await import('./statement.ts');
   check?.(state);
   const statement = await buildStatement(context, state, intent, options);
   if (options.print) {

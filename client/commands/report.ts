@@ -8,7 +8,6 @@ import type { Gateway, RunSummary } from '../gateway.ts';
 import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
-import { currentReport } from '../runs/current-state.ts';
 import { requireRun, requireRunById } from '../runs/find-run.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
@@ -63,6 +62,7 @@ async function findReport(
       : requireRunById(gateway, cluster, named));
     const open = run.status === 'RUNNING';
     if (!open) return { run, data: { open, ...(await gateway.result(run)) } };
+    const { currentReport } = await import('../runs/current-state.ts');
     return { run, data: { open, ...(await currentReport(gateway, run)) } };
   } catch (error) {
     if (!isFailure(error, 'NoRecovery')) throw error;

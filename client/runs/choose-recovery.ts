@@ -8,9 +8,6 @@ import { defaultRecovery, recoveries } from '../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { type CommandFailure, failure, isFailure } from '../failure.ts';
 
-/** A health check allows a minute for each of its three observations, and needs all three if etcd has lost quorum. */
-export const DIAGNOSIS_MINUTES = 3;
-
 export interface ChosenRecovery extends Pick<RecoveryRequest, 'unrepairable'> {
   runbook: string;
   /** Set if the diagnosis names no runbook. */

@@ -8,7 +8,8 @@ const root = join(import.meta.dirname, '../..');
 
 describe('starting cpr', () => {
   it('loads nothing heavy before a command needs it', () => {
-    const { packages } = transitiveImports('client/command-line.ts', { dynamic: false });
+    const { packages, files } = transitiveImports('client/command-line.ts', { dynamic: false });
+    assert.ok(!files.has('domain/runbooks/index.ts'), 'the runbooks are hundreds of modules');
     assert.deepEqual(
       [...packages].filter((name) => !name.startsWith('node:')),
       ['commander'],

@@ -4,7 +4,7 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import type { SshFlags } from '../../rescue/ssh/routes.ts';
-import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/diagnosis-time.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';

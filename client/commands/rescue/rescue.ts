@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { type CprCommand, type Declare, durationOption } from '../../declare-command.ts';
-import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/diagnosis-time.ts';
 import { addDifferenceOptions } from '../recover/difference-options.ts';
 import { addReplaceOptions } from '../recover/replace-options.ts';
 import { addRestoreOptions } from '../recover/restore-options.ts';

@@ -2,7 +2,7 @@ import { liveLine } from '../../../lib/live-line.ts';
 import { raised, useTimeLimits } from '../../../lib/time-limits.ts';
 import type { Context } from '../../context.ts';
 import { wrap } from '../../render/text.ts';
-import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/diagnosis-time.ts';
 import { isText } from '../../terminal/output.ts';
 
 export const DEFAULT_TIMEOUT_MS = DIAGNOSIS_MINUTES * 60_000;
