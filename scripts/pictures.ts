@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../client/command-line.ts';
 import { type DemoEnvironment, withSimulatedEnvironment } from '../client/commands/demo/environment.ts';
@@ -10,11 +10,11 @@ import { terminalProgress } from '../lib/progress.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
 import { photographCluster } from './cluster-picture.ts';
 import { photographPhone } from './phone-picture.ts';
+import { writeSession } from './write-session.ts';
 
-/** Uses the practice cluster to regenerate the README's terminal sessions and the screenshots in docs/pictures. */
+/** Uses the practice cluster to regenerate the terminal session in docs/practice.md and the screenshots in docs/pictures. */
 const root = join(import.meta.dirname, '..');
 const pictures = join(root, 'docs', 'pictures');
-const readme = join(root, 'README.md');
 
 const progress = terminalProgress();
 const io = processIo();
@@ -29,17 +29,13 @@ await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) =>
   const approved = await photographPhone({ link, cluster, path: join(pictures, 'phone.png') }, () =>
     transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`),
   );
-  await writeSession('session', [...transcripts, approved]);
-  await transcriptOf(stage, `practice break ${cluster} etcd-address-change`);
-  const [etcdPlan = ''] = (await transcriptOf(stage, `recover ${cluster}`)).split('\nWaiting for');
-  await writeSession('etcd session', [etcdPlan]);
-  await transcriptOf(stage, `reject ${cluster} --reason practice`);
+  await writeSession('docs/practice.md', 'session', [...transcripts, approved].join('\n'));
   await transcriptOf(stage, `practice break ${cluster} kubelet-config-edited`);
   await transcriptOf(stage, `schedule set ${cluster}`);
   await transcriptOf(stage, `recover ${cluster}`);
   await photographCluster(approvalLink(stage.approvalPage, { cluster }), join(pictures, 'cluster.png'));
 });
-progress.say(`Wrote the pictures in ${pictures} and the sessions in README.md.`);
+progress.say(`Wrote the pictures in ${pictures} and the session in docs/practice.md.`);
 
 /** Returns a command and its output on an 80-column terminal. */
 async function transcriptOf({ temporal, inventory }: DemoEnvironment, line: string): Promise<string> {
@@ -71,13 +67,4 @@ async function screenshotPlan({
   } finally {
     await gateway.close();
   }
-}
-
-async function writeSession(name: string, transcripts: string[]): Promise<void> {
-  const [begin, end] = [`<!-- ${name}: npm run pictures -->\n`, `<!-- end of ${name} -->`];
-  const session = transcripts.join('\n');
-  const [before, rest] = (await readFile(readme, 'utf8')).split(begin);
-  const [, after] = rest?.split(end) ?? [];
-  if (after === undefined) throw new Error('README.md is missing the session markers.');
-  await writeFile(readme, `${before}${begin}\n\`\`\`console\n${session.trimEnd()}\n\`\`\`\n\n${end}${after}`);
 }

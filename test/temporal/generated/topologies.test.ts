@@ -16,7 +16,7 @@ import { codesOf, latestRun } from '../support/approvals/health-checks.ts';
 import { type Recovery, untilFinished, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-/** The sizes and platforms in the README's support matrix that no lab test covers. */
+/** The sizes and platforms in the support matrix that no lab test covers. */
 
 type Fault = PracticeFaultName | 'kubelet-disabled';
 
