@@ -44,7 +44,7 @@ export interface Gateway {
    * Starts a health check that proposes a recovery, or makes the running one recheck. Needs no worker: the check waits
    * for one, independently of the caller.
    */
-  requestHealthCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
+  requestHealthCheck(cluster: string, calledBy: string, alerts?: string[]): Promise<{ started: boolean }>;
   /** Tells the cluster's open run and its incident, if any, that these alerts are resolved. */
   notifyAlertsResolved(cluster: string, alerts: string[]): Promise<void>;
   /** The latest recovery of a cluster, open or closed; undefined if there is none within retention. */
@@ -62,6 +62,8 @@ export interface Gateway {
    * there are too many to list.
    */
   retainedWorkflowIds(): Promise<Set<string> | undefined>;
+  /** The IDs of the open workflows that wait for an old master to return, in all clusters. */
+  openGuardIds(): Promise<string[]>;
   /** The state of an open run; needs a worker. */
   state(run: RunRef): Promise<RunState>;
   /** What an open run last stored, for when no worker responds. Undefined if it has stored nothing. */

@@ -95,3 +95,46 @@ for (const [, version = '', commit = ''] of releases) {
     });
   });
 }
+
+it('keeps the topics that a table row defines', () => {
+  // These names have no heading, so turning their table into prose would remove them from `cpr explain`.
+  const names = [
+    'nodeip-configuration',
+    'ovs-configuration',
+    'node-valid-hostname',
+    'resolvConf',
+    'as-they-are',
+    'survivor',
+    '--way',
+    '--snapshot',
+    '--intact',
+    '--set-back',
+    '--off',
+    'NOSPACE',
+    'InstallerFailed',
+    'OperandFailedFallback',
+    'MissingStaticPodControllerDegraded',
+    'signed',
+    'open',
+    'Object Lock',
+    'snapshot_<time>.db',
+    'prod-eu-1.known_hosts',
+    'process_resident_memory_bytes',
+    'nodejs_eventloop_lag_p99_seconds',
+  ];
+  assert.deepEqual(
+    names.filter((name) => findTopics(manual, name).length === 0),
+    [],
+  );
+});
+
+it('explains a name that only a paragraph mentions', () => {
+  const page = {
+    name: 'etcd',
+    page: 'etcd',
+    isPage: true,
+    text: 'First.\n\nRun `defrag` now.\n\nLast.',
+  } as const;
+  assert.match(findTopics([page], 'defrag')[0]!.text, /^Run `defrag` now\.\n\nSee/);
+  assert.deepEqual(findTopics([page], 'now'), []);
+});

@@ -4,7 +4,7 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import type { SshFlags } from '../../rescue/ssh/routes.ts';
-import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/diagnosis-time.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
@@ -25,7 +25,7 @@ export const declareDiagnose: Declare = (parent) => {
     .addOption(
       durationOption(
         '--timeout <duration>',
-        'Show a partial result after this time. Over SSH, a longer time also raises the limits for slow masters',
+        'Stop after this time and show a partial result. With an ssh:// target, a longer time also gives slow masters longer to respond',
         `${DIAGNOSIS_MINUTES}m`,
       ),
     );

@@ -42,6 +42,17 @@ describe('cpr setup --remove', () => {
     }
   });
 
+  it('refuses while a guard of this cluster waits for an old master', async () => {
+    for (const id of ['guard/prod/qr-1', 'replaced/prod/mr-1']) {
+      const { code, err } = await remove({
+        newestRun: () => recovery('COMPLETED'),
+        openGuardIds: async () => ['guard/prod-2/qr-1', id],
+      });
+      assert.equal(code, 5);
+      assert.ok(err.includes(`${id} is open`), err);
+    }
+  });
+
   it('refuses if it cannot check Temporal for open workflows', async () => {
     const { code, out } = await remove({
       newestRun: () =>
@@ -94,6 +105,41 @@ describe('cpr setup --remove', () => {
     assert.match(out, /If the cluster still exists/);
     assert.deepEqual(await readdir(site), []);
   });
+});
+
+describe('cpr setup with a kubeconfig that cannot work', () => {
+  const cases = {
+    'the output of `kubectl config view`': [{ token: 'secret' }, 'DATA+OMITTED', /DATA\+OMITTED.*--raw/],
+    'a redacted token': [{ token: 'REDACTED' }, 'Y2E=', /REDACTED.*--raw/],
+    'a missing plugin': [
+      { exec: { command: 'no-such-plugin' } },
+      'Y2E=',
+      /`no-such-plugin` is not installed/,
+    ],
+    'a failing plugin': [
+      { exec: { command: 'sh', args: ['-c', 'echo session expired >&2; exit 1'] } },
+      'Y2E=',
+      /`sh` failed: session expired/,
+    ],
+  } as const;
+  for (const [name, [user, authority, expected]] of Object.entries(cases))
+    it(`names ${name} as the cause, and does not suggest a rescue`, async (t) => {
+      const site = await mkdtemp(join(tmpdir(), 'cpr-kubeconfig-'));
+      t.after(() => rm(site, { recursive: true, force: true }));
+      const { server } = await fakeApi(t, () => refused(404, 'not found'));
+      const config = {
+        'current-context': 'a',
+        contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+        clusters: [{ name: 'a', cluster: { server, 'certificate-authority-data': authority } }],
+        users: [{ name: 'a', user }],
+      };
+      await writeFile(join(site, 'admin'), JSON.stringify(config));
+      const env = { CPR_CONFIG: join(site, 'clusters.yaml'), KUBECONFIG: join(site, 'admin'), HOME: site };
+      const { code, err } = await cpr('setup prod --yes', {}, { env });
+      assert.equal(code, 1);
+      assert.match(err, expected);
+      assert.doesNotMatch(err, /rescue/);
+    });
 });
 
 const denied = async () => {
