@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { valueOf } from '../../domain/cluster/reading.ts';
+import { unknown, valueOf } from '../../domain/cluster/reading.ts';
 import { commandOf } from '../../domain/pages/next-steps.ts';
 import { isScriptedPlan } from '../../domain/run/scripted/plan.ts';
 import { defineRunbook, type ParametersOf, scriptStep } from '../../sdk/index.ts';
@@ -44,6 +44,25 @@ describe('phases', () => {
 
   it('cannot be limited to one master', () => {
     assert.equal(reasonFor(module, { node: 'master-1' }), 'RunbookNotApplicable');
+  });
+});
+
+describe('a master whose host cannot be read', () => {
+  const observation = simulateCluster('openshift');
+  observation.masters[1]!.host = unknown('the script timed out', 'observe-host.sh');
+  const verdictWith = (members: string) => {
+    const verdict = planRunbook(moduleWith(members), observation);
+    return verdict.kind === 'refuse' ? verdict.reason : verdict.kind === 'proceed' && verdict.digest;
+  };
+
+  it('does not change the plan of a runbook that does not use the host', () => {
+    for (const members of ['', "select: ({ name }) => name === 'master-0'"])
+      assert.equal(verdictWith(members), proposal(moduleWith(members)).digest);
+  });
+
+  it('is not left out by a selection that depends on the host', () => {
+    for (const select of ['({ host }) => host.known', '({ host }) => host.value.fileSystems.length > 0'])
+      assert.equal(verdictWith(`select: ${select}`), 'NodeUnreachable');
   });
 });
 

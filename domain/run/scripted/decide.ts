@@ -1,5 +1,5 @@
 import type { MasterObservation } from '../../cluster/observation.ts';
-import { evidenceFrom } from '../../cluster/reading.ts';
+import { evidenceFrom, type Reading } from '../../cluster/reading.ts';
 import { platformOf } from '../../platform/index.ts';
 import { checkEtcdData } from '../preflight/masters.ts';
 import { commonRefusals, createRefusers, type Refusal } from '../refusals.ts';
@@ -97,14 +97,20 @@ function selectMasters(
 ): MasterObservation[] | Refuse {
   const candidates = observation.masters.filter((master) => master.name === (node ?? master.name));
   if (candidates.length === 0) return refuse('UnknownNode', `${cluster} has no master ${node}`, []);
+  const selects = (master: MasterObservation) => select(master, observation, parameters);
   // An uninspected master is refused, because `select` would otherwise conclude that it needs no repair.
-  const [uninspected] = candidates.flatMap((master) => refuseUninspected(master) ?? []);
+  const refusalOf = (master: MasterObservation) =>
+    refuseUnread(master, master.kubelet) ??
+    (master.host?.known === false && (repairsOutage || readsHost(selects, master))
+      ? refuseUnread(master, master.host)
+      : undefined);
+  const [uninspected] = candidates.flatMap((master) => refusalOf(master) ?? []);
   // During an outage, an unreachable master must not block the repair of the others, which may restore quorum.
   if (uninspected && !repairsOutage) return uninspected;
   const selected = candidates.filter((master) => {
-    if (refuseUninspected(master)) return false;
+    if (refusalOf(master)) return false;
     // A promise or a string is truthy, and would select every master.
-    const result: unknown = select(master, observation, parameters);
+    const result: unknown = selects(master);
     if (typeof result !== 'boolean') throw new TypeError('select must return true or false');
     return result;
   });
@@ -112,10 +118,24 @@ function selectMasters(
   return uninspected ?? refuse('NoNodeSelected', `${name} has nothing to do on ${node ?? cluster}`, []);
 }
 
-function refuseUninspected({ name, kubelet, host }: MasterObservation): Refuse | undefined {
-  const failed = [kubelet, host].find((reading) => reading?.known === false);
-  if (!failed) return undefined;
+/** A custom runbook that does not use the host must keep working when the host cannot be read. */
+function readsHost(selects: (master: MasterObservation) => unknown, master: MasterObservation): boolean {
+  let isRead = false;
+  const get = () => {
+    isRead = true;
+    return master.host;
+  };
+  try {
+    selects(Object.defineProperty({ ...master }, 'host', { get }));
+  } catch {
+    // Either the unknown host has caused the error, or the real call throws it again.
+  }
+  return isRead;
+}
+
+function refuseUnread({ name }: MasterObservation, reading: Reading<unknown>): Refuse | undefined {
+  if (reading.known) return undefined;
   const reason =
-    (failed.cause ?? 'NodeUnreachable') === 'NodeUnreachable' ? 'NodeUnreachable' : 'EvidenceIncomplete';
-  return refuse(reason, `${name} could not be inspected: ${failed.why}`, []);
+    (reading.cause ?? 'NodeUnreachable') === 'NodeUnreachable' ? 'NodeUnreachable' : 'EvidenceIncomplete';
+  return refuse(reason, `${name} could not be inspected: ${reading.why}`, []);
 }
