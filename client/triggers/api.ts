@@ -54,6 +54,8 @@ export interface RequestLog {
 /** The dependencies of an API. They include no cluster credentials. */
 export interface ApiDependencies {
   clusters: Record<string, ClusterConfig>;
+  /** Whether the inventory lists any. Only the worker loads them, so their names are not known here. */
+  hasCustomRunbooks?: boolean;
   /** Fails while Temporal is unreachable, so validate first: an invalid request should be rejected immediately. */
   connect: () => Promise<Gateway>;
 }

@@ -86,8 +86,8 @@ async function routeRequest(
   const { method = '', headers } = request;
   const caller = requestLog.caller ?? source.address;
   const call = { method, path, query, headers, base, caller, body: read.body };
-  const { clusters, connect, limits } = service;
-  const response = api.handle(call, { clusters, connect });
+  const { clusters, hasCustomRunbooks = false, connect, limits } = service;
+  const response = api.handle(call, { clusters, hasCustomRunbooks, connect });
   return within({ timeoutMs: limits.responseTimeoutMs }, response, () => new Error('The request timed out.'));
 }
 

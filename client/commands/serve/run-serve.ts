@@ -25,7 +25,7 @@ export async function runServe(context: Context, { listen }: { listen?: string }
       next: 'Use an address of this machine, such as 127.0.0.1:8443.',
     });
   const inventory = await requireInventory(context);
-  const { file, triggers, clusters, approvalPage } = inventory;
+  const { file, triggers, clusters, approvalPage, runbooks = [] } = inventory;
   if (!triggers)
     throw failure('BadConfiguration', {
       what: `${file} has no \`triggers\` section, so the server has no address, certificate or callers.`,
@@ -36,6 +36,7 @@ export async function runServe(context: Context, { listen }: { listen?: string }
     triggers: { ...triggers, ...ifDefined({ listen }) },
     apis: [healthApi(), ...apis, ...(await pageApi(inventory, log))],
     clusters,
+    hasCustomRunbooks: runbooks.length > 0,
     connect: () => context.connect(),
     log,
   });

@@ -88,6 +88,7 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
     return defaultErrorResponse('BadRequest', `Invalid request body: ${firstValidationError(parsed.error)}.`);
   const { node, reason } = parsed.data;
   requireMaster(dependencies, cluster, node);
+  requirePossibleRunbook(dependencies, parsed.data.runbook);
   const parameters = await parametersOf(dependencies, cluster, parsed.data);
   const gateway = await dependencies.connect();
   const request: RecoveryRequest = {
@@ -111,6 +112,15 @@ async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: s
   const sentence = started ? ifStarted : `Joined the open recovery: ${described.sentence}`;
   const body = { ...described, sentence };
   return { status: started ? 202 : 200, headers: { location: described.address }, body };
+}
+
+/** Without custom runbooks, a wrong name is rejected even if Temporal or the worker is down, because no retry can help. */
+function requirePossibleRunbook({ hasCustomRunbooks }: ApiDependencies, runbook: string | undefined): void {
+  const names = recoveries.map(({ name }) => name);
+  if (runbook === undefined || hasCustomRunbooks || names.includes(runbook)) return;
+  throw failure('BadUsage', {
+    what: `Invalid request body: \`runbook\`: expected one of ${names.join(', ')}. This server's inventory lists no custom runbooks.`,
+  });
 }
 
 /** Checks `runbook`, and returns the values of its parameters. */

@@ -20,7 +20,7 @@ const path = '/v1/clusters/lab/recoveries';
 const failing = (code: FailureCode) => () => Promise.reject(failure(code, { what: 'It failed.' }));
 
 /** An API for `lab`, with no open recovery unless `more` provides one. */
-async function open(t: TestContext, more: Partial<Gateway> = {}) {
+async function open(t: TestContext, more: Partial<Gateway> = {}, site = { hasCustomRunbooks: false }) {
   const requests: [RecoveryRequest, runbook: string][] = [];
   const gateway: Gateway = {
     ...unusedGateway(),
@@ -32,7 +32,7 @@ async function open(t: TestContext, more: Partial<Gateway> = {}) {
     },
     ...more,
   };
-  const served = await serve(t, { apis: [recoveriesApi], gateway, clusters });
+  const served = await serve(t, { apis: [recoveriesApi], gateway, clusters, ...site });
   return { ...served, requests };
 }
 
@@ -127,6 +127,7 @@ describe('the recoveries API', () => {
     const cases: [method: string, path: string, body: unknown, status: number, expected: RegExp][] = [
       ['POST', '/v1/clusters/other/recoveries', {}, 404, /Cluster other is not in/],
       ['POST', '/v1/clusters/toString/recoveries', {}, 404, /Cluster toString is not in/],
+      ['POST', path, { runbook: 'Reboot' }, 400, /`runbook`/],
       ['POST', path, { runbook: 'reboot it' }, 400, /`runbook`/],
       ['POST', path, { parameters: { days: 7 } }, 400, /`parameters` requires `runbook`/],
       ['POST', path, { runbook: 'EtcdSpace', parameters: { days: 7 } }, 400, /no parameter "days"/],
@@ -144,12 +145,23 @@ describe('the recoveries API', () => {
     assert.equal((await ask('POST', path)).status, 503);
   });
 
+  it('rejects an unknown runbook without a worker, unless it may be a custom one', async (t) => {
+    const statusWith = async (hasCustomRunbooks: boolean) => {
+      const { ask } = await open(t, { customRunbooks: failing('NoWorker') }, { hasCustomRunbooks });
+      return (await ask('POST', path, { body: { runbook: 'Reboot' } })).status;
+    };
+    assert.deepEqual([await statusWith(false), await statusWith(true)], [400, 503]);
+  });
+
   it('starts a custom runbook only with valid parameters', async (t) => {
     const days = { type: 'integer', min: 1, description: 'Age' } as const;
     const force = { type: 'boolean', default: false, description: 'Force' } as const;
-    const { ask, requests } = await open(t, {
-      customRunbooks: async () => ({ names: ['Tune'], errors: [], parameters: { Tune: { days, force } } }),
+    const customRunbooks = async () => ({
+      names: ['Tune'],
+      errors: [],
+      parameters: { Tune: { days, force } },
     });
+    const { ask, requests } = await open(t, { customRunbooks }, { hasCustomRunbooks: true });
     for (const body of [
       { runbook: 'Reboot' },
       { runbook: 'Tune' },

@@ -44,7 +44,9 @@ export interface TestServer {
   stop: () => Promise<void>;
 }
 
-interface ServeOptions extends Partial<Pick<ServerOptions, 'limits' | 'rereadMs' | 'connect'>> {
+interface ServeOptions extends Partial<
+  Pick<ServerOptions, 'limits' | 'rereadMs' | 'connect' | 'hasCustomRunbooks'>
+> {
   apis: readonly Api[];
   gateway?: Partial<Gateway>;
   clusters?: ApiDependencies['clusters'];
@@ -55,7 +57,7 @@ export const portalToken = 'a-token-that-only-the-portal-has';
 
 /** Runs the real server on a free port of 127.0.0.1 until the test ends. */
 export async function serve(test: Pick<TestContext, 'after'>, options: ServeOptions): Promise<TestServer> {
-  const { apis, gateway = {}, clusters = {}, limits, rereadMs } = options;
+  const { apis, gateway = {}, clusters = {}, hasCustomRunbooks = false, limits, rereadMs } = options;
   const directory = await mkdtemp(join(tmpdir(), 'cpr-triggers-'));
   const { pem, key } = await serverCertificate();
   const at = (name: string) => join(directory, name);
@@ -77,6 +79,7 @@ export async function serve(test: Pick<TestContext, 'after'>, options: ServeOpti
     triggers,
     apis,
     clusters,
+    hasCustomRunbooks,
     connect: options.connect ?? (async () => gateway as Gateway),
     log: pino({}, { write }),
     ...(limits && { limits }),
