@@ -60,9 +60,8 @@ export function createScriptedActivities(dependencies: Dependencies) {
     }),
     async decideScripted(input: DecideInput): Promise<Verdict> {
       const runbook = catalog.runbooks.find(({ name }) => name === input.runbook);
-      const isByPerson = ['cli', 'web-ui'].includes(input.request.origin);
-      const severity = runbook?.definition.severity ?? (isByPerson ? 'info' : 'warning');
-      return { ...(await decide(dependencies, runbook, input)), severity };
+      const severity = runbook?.definition.severity;
+      return { ...(await decide(dependencies, runbook, input)), ...(severity && { severity }) };
     },
     awaitOtherMasters: (input: ActionInput & SoakTimes) =>
       waitFor(

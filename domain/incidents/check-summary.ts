@@ -81,10 +81,14 @@ function criticalCauses(findings: Finding[]): Finding[] {
 
 /** Whether none of the findings that the runbook repairs is critical or has a critical effect. */
 export function repairsOnlyWarnings(runbook: string, findings: Finding[]): boolean {
-  const causes = criticalCauses(findings);
-  return !findings.some(
-    (one) => runbookOf(one) === runbook && (one.severity === 'critical' || causes.includes(one)),
-  );
+  const repaired = findings.filter((one) => runbookOf(one) === runbook);
+  return areOnlyWarnings(repaired, findings);
+}
+
+/** A warning counts as critical if it is the cause of a critical finding among `all`. */
+export function areOnlyWarnings(some: Finding[], all: Finding[]): boolean {
+  const causes = criticalCauses(all);
+  return !some.some((one) => one.severity === 'critical' || causes.includes(one));
 }
 
 function warningsIn(findings: Finding[]): Finding[] {

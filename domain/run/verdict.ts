@@ -4,7 +4,7 @@ import type { Plan } from './plan.ts';
 
 /** The decision for one observation. A refusal is also a result, with its own evidence. */
 export type Verdict<P extends Plan = Plan> = (Proceed<P> | Wait | Refuse) & {
-  /** Set by custom runbooks. It is not in the plan, because a refused run notifies too. */
+  /** Set if a custom runbook declares it. It is not in the plan, because a refused run notifies too. */
   severity?: RunSeverity;
 };
 

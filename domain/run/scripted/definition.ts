@@ -25,8 +25,8 @@ export interface ScriptedDefinition<Values = ParameterValues> {
   /** The plan shows their values, and scripts get them as variables: `keyName` is `CPR_PARAM_KEY_NAME`. */
   parameters?: DeclaredParameters;
   /**
-   * How urgent a run is until a step fails. `info` opens no PagerDuty alert. Defaults to `info` if a person has started
-   * the run, and otherwise to `warning`.
+   * How urgent a run is until a step fails. `info` opens no PagerDuty alert. Defaults to `critical`, or to `warning`
+   * if a health check has proposed the run for findings that are only warnings.
    */
   severity?: RunSeverity;
   /** When a health check starts the runbook, with its default parameters. The plan still needs an approval. */

@@ -1,4 +1,5 @@
 import type { Finding } from '../../diagnosis/finding.ts';
+import { areOnlyWarnings } from '../../incidents/check-summary.ts';
 import type { ProposalTriggers, ScriptedDefinition } from './definition.ts';
 import { hasPhases } from './structure.ts';
 
@@ -22,6 +23,8 @@ export interface CustomChoice {
   node?: string;
   /** The codes of the findings. */
   findings: string[];
+  /** None of the findings is critical, or the cause of a critical one. */
+  isWarning?: boolean;
 }
 
 export function proposableAmong(definitions: readonly ScriptedDefinition[]): ProposableRunbook[] {
@@ -34,7 +37,7 @@ export function proposableAmong(definitions: readonly ScriptedDefinition[]): Pro
 /** The runbooks that these findings and firing alerts trigger, in the order of the inventory. */
 export function chooseCustomRunbooks(
   proposable: readonly ProposableRunbook[],
-  findings: readonly Finding[],
+  findings: Finding[],
   alerts: readonly string[],
 ): CustomChoice[] {
   return proposable.flatMap((runbook): CustomChoice[] => {
@@ -49,6 +52,7 @@ export function chooseCustomRunbooks(
     const { node, sentence } = first;
     const isOneNode = node !== undefined && !runbook.hasPhases && found.every((one) => one.node === node);
     const codes = [...new Set(found.map(({ code }) => code))];
-    return [{ name, because: sentence, findings: codes, ...(isOneNode && { node }) }];
+    const isWarning = areOnlyWarnings(found, findings);
+    return [{ name, because: sentence, findings: codes, isWarning, ...(isOneNode && { node }) }];
   });
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import type { NotificationEvent } from '../../../domain/notifications/notification.ts';
 import { notificationFor } from '../../../domain/notifications/text.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { chooseCustomRunbooks } from '../../../domain/run/scripted/proposals.ts';
 import type { RunSeverity } from '../../../domain/run/verdict.ts';
 import { blockedRun, waitingRun } from '../../support/run-state.ts';
 import { incident } from '../incidents/support.ts';
@@ -36,6 +38,13 @@ describe("a custom runbook's severity", () => {
     assert.deepEqual(after('approval-needed', waitingRun(), 'warning'), [['warning open'], [], 'warning']);
     for (const severity of ['critical', undefined] as const)
       assert.deepEqual(after('approval-needed', waitingRun(), severity), [['critical open'], [], 'critical']);
+  });
+
+  it('defaults to that of the findings for which it is proposed', () => {
+    const runbook = { name: 'Tune', hasPhases: false, findings: ['DiskFull'] } as const;
+    const isWarning = (severity: Finding['severity']) =>
+      chooseCustomRunbooks([runbook], [{ code: 'DiskFull', severity } as Finding], [])[0]?.isWarning;
+    assert.deepEqual([isWarning('warning'), isWarning('critical')], [true, false]);
   });
 
   it('does not apply once the run stops between two changes', () => {

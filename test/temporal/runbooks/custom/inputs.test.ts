@@ -54,6 +54,16 @@ describe('the inputs of a custom runbook', () => {
     assert.equal((await untilFinished(recovery())).outcome.status, 'healed');
   });
 
+  it('include a severity only if the runbook declares one, so that other runs page like built-in ones', async () => {
+    const severities = [];
+    for (const members of ['', "severity: 'info'"]) {
+      await start(members);
+      severities.push((await untilApprovalRequest(recovery())).verdict?.severity);
+      await recovery().terminate();
+    }
+    assert.deepEqual(severities, [undefined, 'info']);
+  });
+
   it('include parameters, which the plan shows and the scripts receive', async () => {
     assert.match(await start(`${days}, preflight: [quiet]`, '--param days=3 --node master-0'), /days=3/);
     assert.match(await cpr('status', '-o wide', exitCodes.waiting), /days=3/);
@@ -155,7 +165,7 @@ describe('the inputs of a custom runbook', () => {
     const found = await healthCheck();
     assert.deepEqual(found.recovery?.custom, { runbook: 'Tune', findings: ['DiskFull'] }, found.notProposed);
     const { plan, verdict } = await untilApprovalRequest(recovery());
-    assert.deepEqual([plan?.target, verdict?.severity, changes()], ['master-1', 'warning', []]);
+    assert.deepEqual([plan?.target, verdict?.severity, changes()], ['master-1', undefined, []]);
     await cpr('reject', '--reason test');
     await recovery().result();
     assert.match((await healthCheck()).notProposed ?? '', /rejected/);
