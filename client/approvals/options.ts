@@ -17,11 +17,11 @@ export interface StatementOptions {
 }
 
 /** Omits `--reason`, which is not always required. The default expiry allows time to copy to another machine. */
-export function addStatementOptions(command: CprCommand, who: string): CprCommand {
+export function addStatementOptions(command: CprCommand): CprCommand {
   return command
     .option(
       '--by <name>',
-      `${who} (default: CPR_USER, or you@this-host; for signed approvals, the key owner)`,
+      'Your name, recorded in the report (default: CPR_USER, or you@this-host; for signed approvals, the key owner)',
     )
     .option(...keyOption)
     .addOption(durationOption('--expires <duration>', 'How long the request stays valid', '10m'))

@@ -17,7 +17,7 @@ export const declareResolve: Declare = (parent) => {
     .argument('<cluster>', 'Cluster name from the inventory')
     .addArgument(new Argument('<action>', 'Action to take').choices(['retry', 'skip', 'abort']))
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
-  addStatementOptions(command, 'Name to record for the decision')
+  addStatementOptions(command)
     .examples(
       ["cpr resolve prod-eu-1 retry --reason 'disk is free again'", 'Retry the step'],
       ["cpr resolve prod-eu-1 skip --reason 'fixed manually'", 'Continue without the step'],
@@ -29,17 +29,17 @@ export const declareResolve: Declare = (parent) => {
 };
 
 /** Makes `command` send a fixed message, with a reason, to a cluster's open run. */
-function sending<Sent>(command: CprCommand, message: Message<Sent>, who: string): CprCommand {
+function sending<Sent>(command: CprCommand, message: Message<Sent>): CprCommand {
   command
     .argument('<cluster>', 'Cluster name from the inventory')
     .requiredOption('--reason <text>', 'Reason, recorded in the report');
-  return addStatementOptions(command, who).handle((context, cluster: string, options: StatementOptions) =>
+  return addStatementOptions(command).handle((context, cluster: string, options: StatementOptions) =>
     sendMessage(context, cluster, message, options),
   );
 }
 
 export const declareReject: Declare = (parent) => {
-  sending(parent.command('reject'), approvalMessage('reject'), 'Name to record for the rejection')
+  sending(parent.command('reject'), approvalMessage('reject'))
     .summary('Reject the pending plan')
     .description(
       'Reject the plan that is waiting for approval. A single rejection ends the recovery, and nothing is changed.',
@@ -51,7 +51,7 @@ export const declareReject: Declare = (parent) => {
 };
 
 export const declareWithdraw: Declare = (parent) => {
-  sending(parent.command('withdraw'), approvalMessage('withdraw'), 'Name of the approver')
+  sending(parent.command('withdraw'), approvalMessage('withdraw'))
     .summary('Withdraw your approval')
     .description(
       'Withdraw your approval of the pending plan. The recovery keeps waiting for approval, as if you had not responded.\n\nAn approval cannot be withdrawn after the first step has started. Use `cpr abort` instead.',
@@ -66,7 +66,7 @@ const abort: Message<AbortRequest> = {
 };
 
 export const declareAbort: Declare = (parent) => {
-  sending(parent.command('abort'), abort, 'Name to record for the abort')
+  sending(parent.command('abort'), abort)
     .summary('Abort a recovery and roll it back')
     .description(
       'Abort the open recovery at the next safe point.\n\nBefore the point of no return, all changes are rolled back. After it, the etcd runbooks stop and roll back what they still can; other runbooks refuse the abort and suggest what to do instead.',

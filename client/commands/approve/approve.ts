@@ -22,7 +22,7 @@ export const declareApprove: Declare = (parent) => {
         'Stop following after this time; the run continues (implies --wait)',
       ).implies({ wait: true }),
     );
-  addStatementOptions(command, 'Name of the approver')
+  addStatementOptions(command)
     .examples(
       ['cpr approve prod-eu-1', 'Review and approve the plan'],
       ['cpr approve prod-eu-1 --wait', 'Approve, then follow the recovery until it finishes'],

@@ -23,7 +23,11 @@ export const declareBreak: Declare = (lab) => {
     .summary('Inject a fault into a node')
     .description('Inject a fault into a node and wait until its symptom appears.');
   addTarget(command, 'Node to break')
-    .option('--seed <number>', 'Chooses the mistake of random-edit (default: 0)', parseSeed)
+    .option(
+      '--seed <number>',
+      'Number that selects which mistake the fault random-edit makes (default: 0)',
+      parseSeed,
+    )
     .examples(
       ['cpr lab break kubelet-anonymous master-1', 'Break the kubelet credentials on master-1'],
       ['cpr diagnose lab', 'Then diagnose the fault'],

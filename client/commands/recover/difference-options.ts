@@ -16,9 +16,19 @@ function idsOption(flags: string, description: string): Option {
 
 export function addDifferenceOptions(command: CprCommand): CprCommand {
   return command
-    .optionsGroup(`Configuration options (each selects ${revertRunbook}):`)
-    .addOption(idsOption('--keep <ids>', 'Differences that are deliberate, by their IDs in the diagnosis'))
-    .addOption(idsOption('--revert <ids>', 'Revert exactly these differences, even if that has consequences'))
+    .optionsGroup(`To revert edits that broke a master (runbook ${revertRunbook}):`)
+    .addOption(
+      idsOption(
+        '--keep <ids>',
+        'Do not revert these edits, because they are deliberate. The diagnosis shows an ID for each edit. Separate IDs with commas',
+      ),
+    )
+    .addOption(
+      idsOption(
+        '--revert <ids>',
+        'Revert exactly the edits with these IDs, even those that cpr would leave alone because reverting them could do harm',
+      ),
+    )
     .optionsGroup('Options:');
 }
 

@@ -21,11 +21,11 @@ export const declareRecover: Declare = (parent) => {
   );
   addParameterOption(command).option(
     '--break-glass',
-    'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
+    'If a kubelet cannot authenticate and no safer repair works, propose giving it cluster-admin rights (system:masters) temporarily. This requires two approvers',
   );
   addReplaceOptions(addSupersedeOptions(command)).option(
     '--host-key <fingerprint>',
-    "The new machine's SSH host key, as shown on its console: SHA256:…",
+    'Trust the new machine if its SSH host key has this fingerprint (SHA256:…), which you have read on its console',
   );
   addDifferenceOptions(addRestoreOptions(command))
     .examples(

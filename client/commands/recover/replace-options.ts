@@ -25,15 +25,16 @@ export const repairOptions = [
 /** Does not end the help group, so that the caller can add its own options to it. */
 export function addReplaceOptions(command: CprCommand): CprCommand {
   return command
-    .optionsGroup('Replacement options (for MasterReplacement):')
+    .optionsGroup('To replace a dead master (runbook MasterReplacement):')
     .addOption(
-      new Option('--replace <master>', 'Master that is gone for good, or was reinstalled').conflicts(
-        repairOptions,
-      ),
+      new Option(
+        '--replace <master>',
+        'Node name of the master to replace, because it is gone for good or was reinstalled',
+      ).conflicts(repairOptions),
     )
     .option(
       '--with <host>',
-      "The blank machine, which joins under its hostname (default: the machine at the master's address, under the master's name)",
+      "On kubeadm, the address or host name of the blank machine that takes its place. The new node is named after that machine (default: the machine at the old master's address, which keeps the old node name)",
     );
 }
 

@@ -1,8 +1,10 @@
 import {
   type RestoreChoices,
+  type RestoreMethod,
   restoreMethods,
   validateRestoreChoices,
 } from '../../../domain/run/choices/restore.ts';
+import { listOf } from '../../../domain/text.ts';
 import type { CprCommand } from '../../declare-command.ts';
 import { failure } from '../../failure.ts';
 
@@ -13,17 +15,26 @@ export const collect = (value: string, before: string[] = []) => [
   ...value.split(',').map((name) => name.trim()),
 ];
 
+const methodTexts: Record<RestoreMethod, string> = {
+  'as-they-are': 'starts the old members again',
+  survivor: 'uses a member that still responds',
+  copy: 'uses the newest data directory',
+  database: "uses a member's database without its write-ahead log",
+  snapshot: 'uses a snapshot file',
+};
+
 export function addRestoreOptions(command: CprCommand): CprCommand {
+  const methods = restoreMethods.map((method) => `"${method}" ${methodTexts[method]}`);
   command
-    .optionsGroup(`Quorum loss options (each selects ${restoreRunbook}):`)
+    .optionsGroup(`To restore etcd after most members have failed (runbook ${restoreRunbook}):`)
     .option(
-      '--way <way>',
-      `Restore method: ${restoreMethods.join(', ')} (default: the one with the least data loss); --node selects the source master`,
+      '--way <method>',
+      `How to restore etcd: ${listOf(methods)}. Add --node to choose whose data is used (default: the method that loses the least data)`,
     )
-    .option('--snapshot <path>', 'Snapshot file to restore, located on one of the masters')
+    .option('--snapshot <path>', 'Absolute path of an etcd snapshot to restore, on any of the masters')
     .option(
       '--intact <masters>',
-      'Masters whose etcd data has not been reverted to an earlier state',
+      'Confirm that nobody has replaced the etcd data of these masters with an older copy. Only then is a stopped member started with its data unchanged. Separate node names with commas',
       collect,
     );
   return addLostMasterOptions(command).optionsGroup('Options:');
@@ -33,12 +44,12 @@ export function addLostMasterOptions(command: CprCommand): CprCommand {
   return command
     .option(
       '--set-back <masters>',
-      'Masters whose etcd data may have been reverted (restored disk or VM, copied directory)',
+      'State that the disk, VM or etcd directory of these masters may have been restored from an older copy. Their old members are not started again, but their data can be used. Separate node names with commas',
       collect,
     )
     .option(
       '--off <masters>',
-      'Masters that are powered off and will stay off; the approvers sign off on this',
+      'Confirm that these unreachable masters are powered off and will stay off. This is required if most masters are unreachable, because they could form a second cluster. Separate node names with commas',
       collect,
     );
 }

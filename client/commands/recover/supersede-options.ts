@@ -7,5 +7,8 @@ export function addSupersedeOptions(command: CprCommand): CprCommand {
       'End the open recovery first, if it is waiting for approval and has changed nothing',
     )
     .option('--reason <text>', 'Reason for --supersede, recorded in the report of the superseded recovery')
-    .option('--key <file>', 'Signing key for --supersede, if approvals are signed (see `cpr abort`)');
+    .option(
+      '--key <file>',
+      'SSH key that signs the request to supersede, if the cluster requires signed approvals',
+    );
 }

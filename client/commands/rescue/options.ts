@@ -45,16 +45,19 @@ export const rebuildRunbook = 'ControlPlaneRebuild';
 
 export function addRebuildOptions(command: CprCommand): CprCommand {
   return command
-    .optionsGroup(`Total loss options (for ${rebuildRunbook}, on one blank machine):`)
+    .optionsGroup(`To rebuild after losing every master (runbook ${rebuildRunbook}):`)
     .addOption(
       new Option(
         '--from <backup>',
-        'Backup to rebuild from: its file, or the directory or s3://bucket/prefix that contains it',
+        'Rebuild the control plane from this backup, on the one blank machine that you name as the host. Give the backup file, or the directory or s3://bucket/prefix that contains it',
       ).conflicts([...repairOptions, 'replace', 'saveKubeconfig']),
     )
-    .option('--backup-key <file>', "The backup's private key, which stays on this machine")
-    .option('--run <id>', 'Use the backup made by this run (default: the latest)')
-    .option('--endpoint <url>', 'S3 endpoint (default: AWS_ENDPOINT_URL, or Amazon S3)')
-    .option('--region <name>', 'S3 region (default: as for the AWS CLI, or us-east-1)')
+    .option('--backup-key <file>', 'Private key that decrypts the backup. It stays on this machine')
+    .option(
+      '--run <id>',
+      'Backup to use, by its ID in the RUN column of `cpr snapshots list` (default: the latest)',
+    )
+    .option('--endpoint <url>', 'URL of the S3 server for --from (default: AWS_ENDPOINT_URL, or Amazon S3)')
+    .option('--region <name>', 'S3 region for --from (default: as for the AWS CLI, or us-east-1)')
     .optionsGroup('Options:');
 }

@@ -54,12 +54,10 @@ function addCommonOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('Common options:')
     .addOption(
-      new Option('--dry-run', 'Show the next plan and its digest, and change nothing').conflicts([
-        'digest',
-        'resolve',
-        'takeOver',
-        'saveKubeconfig',
-      ]),
+      new Option(
+        '--dry-run',
+        'Show the next plan and its digest (a checksum for --digest), and change nothing',
+      ).conflicts(['digest', 'resolve', 'takeOver', 'saveKubeconfig']),
     )
     .option('--local', 'Rescue the cluster of this machine, which must be one of its masters')
     .addOption(
@@ -74,23 +72,33 @@ function addCommonOptions(command: CprCommand): CprCommand {
 function addUnattendedOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('Options for scripts and interrupted repairs:')
-    .option('--digest <hex>', 'Approve the plan of an earlier --dry-run without prompting')
-    .addOption(
-      new Option('--resolve <action>', 'What to do with a failed step or an interrupted repair').choices(
-        resolutions,
-      ),
+    .option(
+      '--digest <hex>',
+      'Approve without a prompt, but only the plan for which an earlier --dry-run printed this digest',
     )
-    .option('--take-over', 'Take over the stale lock that another recovery left on the masters');
+    .addOption(
+      new Option(
+        '--resolve <action>',
+        'After a failed step or an interruption, retry or skip the step, abort the repair and roll back what is possible, or discard the repair without a rollback',
+      ).choices(resolutions),
+    )
+    .option(
+      '--take-over',
+      'Proceed although an interrupted recovery has left its lock on the masters. That recovery can then never continue',
+    );
 }
 
 function addRepairOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('Options that change the choice of repair:')
-    .option('--runbook <name>', 'Runbook for the first repair (default: based on the diagnosis)')
-    .option('--node <name>', 'Node for the first repair (default: the affected node)')
+    .option(
+      '--runbook <name>',
+      'Procedure for the first repair, from the list that `cpr runbooks` prints (default: based on the diagnosis)',
+    )
+    .option('--node <name>', 'Node to repair first (default: the affected node)')
     .option(
       '--break-glass',
-      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin',
+      'If a kubelet cannot authenticate and no safer repair works, propose giving it cluster-admin rights temporarily',
     )
     .addOption(
       durationOption(
@@ -105,7 +113,10 @@ function addRepairOptions(command: CprCommand): CprCommand {
 function addOtherOptions(command: CprCommand): CprCommand {
   return command
     .optionsGroup('Other options:')
-    .option('--name <cluster>', 'Name for the cluster (default: from its kubeconfig)')
+    .option(
+      '--name <cluster>',
+      'Name of the cluster in the output and the report (default: from its kubeconfig)',
+    )
     .option(
       '--save-kubeconfig <file>',
       'Save an admin kubeconfig from the masters to this file, and repair nothing',

@@ -40,11 +40,11 @@ function addCopyOptions(command: CprCommand, run?: string): CprCommand {
       '--from <location>',
       "Directory or s3://bucket/prefix to read, instead of the inventory's storage",
     )
-    .option('--endpoint <url>', 'S3 endpoint for --from (default: AWS_ENDPOINT_URL, or Amazon S3)')
+    .option('--endpoint <url>', 'URL of the S3 server for --from (default: AWS_ENDPOINT_URL, or Amazon S3)')
     .option('--region <name>', 'S3 region for --from (default: as for the AWS CLI, or us-east-1)');
 }
 
-const runText = 'Use the copy made by this run (default: the latest copy)';
+const runText = 'Backup to use, by its ID in the RUN column of `cpr snapshots list` (default: the latest)';
 
 const declareCreate: Declare = (snapshots) => {
   subcommand(snapshots, 'create')
@@ -89,7 +89,7 @@ const declareList: Declare = (snapshots) => {
 const declareVerify: Declare = (snapshots) => {
   addCopyOptions(
     subcommand(snapshots, 'verify').option(identityFlags, identityText),
-    'Verify only the copy made by this run',
+    'Verify only the copy with this ID in the RUN column of `cpr snapshots list`',
   )
     .summary('Verify that stored copies are intact')
     .description(

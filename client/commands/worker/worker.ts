@@ -9,7 +9,10 @@ export const declareWorker: Declare = (parent) => {
       'Run a worker in the foreground, with JSON logs on stdout. The worker executes the workflows and connects to the clusters in its inventory. Run it outside the control planes that it recovers.\n\nCtrl-C or SIGTERM shuts it down gracefully. Recoveries continue where they left off when a worker is running again.',
     )
     .option('--cluster <name...>', 'Serve only these clusters from the inventory')
-    .option('--task-queue <name...>', 'Serve only the clusters with this taskQueue')
+    .option(
+      '--task-queue <name...>',
+      'Serve only the clusters whose taskQueue in the inventory has one of these names',
+    )
     .option('--metrics <host:port>', 'Listen address for /metrics and /healthz')
     .examples(
       ['cpr worker', 'Serve all clusters in the inventory'],
