@@ -16,7 +16,8 @@ import { type Fault, faultsOf } from '../../lab/faults/index.ts';
 import { MASTERS } from '../../lab/settings.ts';
 import { createGauges } from '../../worker/metrics/gauges.ts';
 import { workflowMetrics } from '../../workflows/temporal/metrics.ts';
-import { code, fillRegions, fromPlainText, type Region, requireSame, table } from './markdown.ts';
+import { code, fillRegions, type Region, requireSame, table } from './markdown.ts';
+import { optionRegions } from './options.ts';
 import { stepsTable } from './steps.ts';
 
 interface Page {
@@ -54,31 +55,18 @@ export async function stalePages(): Promise<{ path: string; text: string }[]> {
 }
 
 function commandsPage(): Page {
-  const regions: Page['regions'] = {
-    'exit codes': () => table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),
-  };
-  const sections: string[] = [];
-  const visit = (command: Command, name: string) => {
-    if (command.parent) sections.push(name);
-    const rows = optionRows(command);
-    if (rows.length > 0) regions[`${name} options`] = () => table(['Option', 'Description'], rows);
-    for (const child of command.commands) visit(child, `${name} ${child.name()}`);
-  };
   const program = buildProgram(async () => {});
-  visit(program, 'cpr');
-  return { file: 'commands.md', regions, sections };
+  const commands = new Map(withSubcommands(program, 'cpr'));
+  const regions = {
+    'exit codes': () => table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),
+    ...optionRegions(commands),
+  };
+  return { file: 'commands.md', regions, sections: [...commands.keys()].slice(1) };
 }
 
-/** `--help` is listed once, with the global options. */
-function optionRows(command: Command): string[][] {
-  const help = command.createHelp();
-  return help
-    .visibleOptions(command)
-    .filter(({ long }) => long !== '--help' || !command.parent)
-    .map((option) => [
-      code(option.flags),
-      `${fromPlainText(help.optionDescription(option))}${option.mandatory ? ' (required)' : ''}`,
-    ]);
+function withSubcommands(command: Command, name: string): [string, Command][] {
+  const below = command.commands.flatMap((child) => withSubcommands(child, `${name} ${child.name()}`));
+  return [[name, command], ...below];
 }
 
 /** A page with a section for each name, and an alphabetical index of them. */
