@@ -17,8 +17,9 @@ import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
 import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { restoreOn } from './platforms.ts';
+import { reasonToWait } from './preflight/confirmation.ts';
 import { checkMasterNames, checkMasters } from './preflight/masters.ts';
-import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
+import { checkQuorumIsLost, checkUnreachableMasters } from './preflight/quorum.ts';
 import { checkComparable } from './preflight/source.ts';
 import { checkTopology } from './preflight/topology.ts';
 import { type QuorumPreflightFailure, refuse, withBackupAdvice } from './refusals.ts';
@@ -43,7 +44,8 @@ export interface QuorumDecision extends DecisionInput<Inspection> {
  * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or there is a restore source
  *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
  *    `SourceMayBeCorrupt`, `EtcdToolMissing`).
- * 5. Quorum has been lost for longer than a restart takes, in two observations. Otherwise the run waits.
+ * 5. Too many members have lost their data for quorum to return, or it has been lost for longer than a restart takes.
+ *    Otherwise the run waits.
  */
 export function decideQuorumRestore(decision: QuorumDecision): Decision<QuorumPlan> {
   const { observation: inspection, request, firstSeen = inspection.at } = decision;

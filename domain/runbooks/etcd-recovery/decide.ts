@@ -65,7 +65,7 @@ export interface EtcdDecision extends DecisionInput<EtcdObservation, EtcdPolicy>
  * 8. The node is Ready and its kubelet authenticates (`NodeNotReady`, `KubeletNotAuthenticated`), and its data can be
  *    quarantined (`EtcdLayoutUnsupported`).
  * 9. The member has failed permanently, with one cause shown by two independent signals (`MemberTransientlyBad`,
- *    `NotAnEtcdFault`, `FaultNotExplained`), for two minutes.
+ *    `NotAnEtcdFault`, `FaultNotExplained`), for two minutes unless it cannot heal by itself.
  * 10. The Machine is eligible and up to date (`MachineUnfit`, `MachineNeverFollowed`), and the operator's grace period
  *     has passed.
  * 11. There are tools and space for a snapshot, and a key for its copy (`EtcdToolMissing`, `NoRoomForSnapshot`,

@@ -75,6 +75,11 @@ export function dataCorruptSignals({ master }: OnNode): Signal[] {
   return [...logSignals(master, ['dataCorrupt']), ...signalsFrom('files', master.host, faults)];
 }
 
+/** etcd's own log says that it cannot run with the data that it found. */
+export function isDataRejected({ log }: EtcdHost): boolean {
+  return log.dataCorrupt + log.dataDestroyed + (log.startedEmpty ?? 0) > 0;
+}
+
 export function certificateSignals({ master }: MemberState, { at }: EtcdObservation): Signal[] {
   const signals = logSignals(master, ['certificateUnusable', 'certificateRejected']);
   const files = valueOf(master.host)?.certificates;

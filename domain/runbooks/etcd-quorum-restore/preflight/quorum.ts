@@ -1,15 +1,12 @@
-import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { hostKeyFailures } from '../../../cluster/failure-reason.ts';
 import { failedWith } from '../../../cluster/reading.ts';
 import { quorumOf } from '../../../cluster/topology.ts';
-import { duration } from '../../../pages/markdown.ts';
-import type { ApprovalMode, EtcdPolicy } from '../../../run/policy/policy.ts';
-import { listOf, timeText } from '../../../text.ts';
+import type { ApprovalMode } from '../../../run/policy/policy.ts';
+import { listOf } from '../../../text.ts';
 import { restoredAt } from '../data-directories.ts';
 import {
   highestRevision,
   type Inspection,
-  lastWriteIn,
   mastersWhere,
   ownDirectory,
   reachedIn,
@@ -97,25 +94,4 @@ export function signOfLife(inspection: Inspection, off: string[]): string | unde
       return `${name} may be running: SSH to it failed, but not with a connect timeout or a missing route`;
   }
   return undefined;
-}
-
-/** Why the run must keep waiting. `firstSeen`: when this run first observed the ongoing loss of quorum. */
-export function reasonToWait(
-  inspection: Inspection,
-  firstSeen: string,
-  { quorumAwayForMs, seenForMs }: EtcdPolicy,
-): { because: string; untilMs: number } | undefined {
-  const boots = reachedIn(inspection).map(({ bootedAt }) => Date.parse(bootedAt));
-  // The masters' clocks may be ahead. Without evidence of a write, only this run's observations count.
-  const lostAt = Math.min(Date.parse(lastWriteIn(inspection) ?? firstSeen), Date.parse(firstSeen));
-  const due = Math.max(lostAt, ...boots) + quorumAwayForMs;
-  const untilMs = Math.max(due, Date.parse(firstSeen) + seenForMs);
-  const [masters, fault] =
-    inspection.masters.length === 1 ? ['the master', 'the failure of etcd'] : ['the masters', 'quorum loss'];
-  if (Date.parse(inspection.at) < due) {
-    const because = `${masters} may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
-    return { because, untilMs };
-  }
-  if (elapsedMs(firstSeen, inspection.at) >= seenForMs) return undefined;
-  return { because: `${fault} must be observed twice, ${duration(seenForMs)} apart`, untilMs };
 }

@@ -6,6 +6,7 @@ import { isMachineStale } from '../../../cluster/etcd/operator/machines.ts';
 import { isBlockedBy } from '../../../cluster/etcd/operator/rollout.ts';
 import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf } from '../../../cluster/reading.ts';
+import { platformOf } from '../../../platform/index.ts';
 import type { Strategy } from '../../../run/etcd/parameters.ts';
 import { checkRemediation } from '../../../run/etcd/preflight.ts';
 import { refuse } from '../../../run/etcd/refusals.ts';
@@ -70,8 +71,18 @@ export function failingWait(assessment: Assessment, fault: Fault): Wait | undefi
   return wait('SeenOnlyOnce', because, fault.signals, seenUntilMs(assessment, loopShowsWithinMs));
 }
 
+/**
+ * No restart brings data back, if both etcd's log and its files show that the data is unusable. An operator may replace
+ * the member itself, and its caches hide a failure for a while, so there the fault must still be confirmed.
+ */
+function cannotHeal({ observation }: Assessment, { cause, signals }: Fault): boolean {
+  if (platformOf(observation).members.promotesLearners) return false;
+  const origins = new Set(signals.map(({ origin }) => origin));
+  return (cause === 'data-lost' || cause === 'data-corrupt') && origins.has('log') && origins.has('files');
+}
+
 export function sightingWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
-  if (seenMs(assessment) >= policy.seenForMs) return undefined;
+  if (seenMs(assessment) >= policy.seenForMs || cannotHeal(assessment, fault)) return undefined;
   const because = `${fault.sentence}; observed only once so far, and must be confirmed ${policy.seenForMs / 1_000} s later`;
   return wait('SeenOnlyOnce', because, fault.signals, seenUntilMs(assessment, policy.seenForMs));
 }

@@ -209,8 +209,11 @@ const cases: Record<string, Record<string, Case>> = {
     'the chosen snapshot does not exist': { choices: { snapshot: '/home/core/none.db' } },
   },
   QuorumMayReturn: {
-    'the fault was observed only once': { more: { firstSeen: now } },
-    'the last write is five minutes old': { change: (seen) => (on(seen, 1).lastWriteAt = recently) },
+    'the fault was observed only once': { fates: 'runs lost off', more: { firstSeen: now } },
+    'the last write is five minutes old': {
+      fates: 'runs lost off',
+      change: (seen) => (on(seen, 1).lastWriteAt = recently),
+    },
     'power is back and one master is still booting': {
       fates: 'stopped lost off',
       change: (seen) => (on(seen, 0).bootedAt = recently),

@@ -71,8 +71,15 @@ test('on kubeadm, a learner that nobody promotes is replaced', () => {
 });
 
 test('on kubeadm, a fault must be confirmed, but there is no operator to wait for', () => {
-  const outcomes = [119, 120].map((seconds) => outcomeOf(decideAfter(onKubeadm(dataLost()), seconds)));
+  const onlyInLog = onKubeadm(dataLost());
+  knownValue(onlyInLog.masters[2]!.host).data.state = 'present';
+  const outcomes = [119, 120].map((seconds) => outcomeOf(decideAfter(onlyInLog, seconds)));
   assert.deepEqual(outcomes, ['wait SeenOnlyOnce', 'proceed']);
+});
+
+test('data that both the log and the files show to be lost is not confirmed again, unless there is an operator', () => {
+  const outcomes = [onKubeadm(dataLost()), dataLost()].map((seen) => outcomeOf(decideAfter(seen, 0)));
+  assert.deepEqual(outcomes, ['proceed', 'wait SeenOnlyOnce']);
 });
 
 for (const [title, observation, reason] of [
