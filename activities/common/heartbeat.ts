@@ -20,7 +20,7 @@ export function attemptLimitMs(): number {
   return (details.getStore() && Context.current().info.startToCloseTimeoutMs) || Infinity;
 }
 
-/** Publishes what an activity is doing, if it is not a step of a recovery. */
+/** Like `reportWaiting`, for texts that need not be conditions. */
 export function reportProgress(conditions: string[]): void {
   const current = details.getStore();
   if (!current) return;

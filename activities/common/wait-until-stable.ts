@@ -1,7 +1,11 @@
-import type { VerificationResult, WaitText } from '../../domain/run/postconditions/postcondition.ts';
+import {
+  serviceIsBack,
+  type VerificationResult,
+  type WaitText,
+} from '../../domain/run/postconditions/postcondition.ts';
 import { raised, raisedGently } from '../../lib/time-limits.ts';
 import { poll } from '../../lib/wait.ts';
-import { attemptLimitMs, reportWaiting } from './heartbeat.ts';
+import { attemptLimitMs, reportProgress } from './heartbeat.ts';
 
 export interface SoakTimes {
   soakMs: number;
@@ -13,6 +17,8 @@ interface WaitOptions<Result = never> extends SoakTimes {
   isFinal?: (result: Result) => boolean;
   /** Shown for a result that has no progress texts of its own. */
   goal: WaitText;
+  /** What works again once the checks pass, if they prove that service is back. */
+  restored?: string | undefined;
   pollMs: number;
   signal: AbortSignal;
 }
@@ -31,7 +37,7 @@ export function waitLimit(timeoutMs: number): number {
 export async function waitUntilStable<Result extends { missing: string[] }>(
   checkOnce: () => Promise<Result>,
   timeoutError: (missing: string, result: Result) => Error,
-  { goal, soakMs, timeoutMs, pollMs, signal, isFinal }: WaitOptions<Result>,
+  { goal, restored, soakMs, timeoutMs, pollMs, signal, isFinal }: WaitOptions<Result>,
 ): Promise<Result> {
   const began = Date.now();
   let stableSince: number | undefined;
@@ -43,7 +49,7 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
       isStable = stableSince !== undefined && (now - stableSince >= soakMs || isFinal?.(latest) === true);
       return isStable;
     },
-    onWait: (unmet) => reportWaiting(progressOf(unmet, goal, soakMs)),
+    onWait: (unmet) => reportProgress(progressOf(unmet, { goal, restored, soakMs })),
     timeoutMs: waitLimit(timeoutMs),
     everyMs() {
       const stableMs = stableSince && Date.now() - stableSince;
@@ -53,7 +59,7 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
     signal,
   });
   if (!isStable) throw timeoutError(describeUnmet(result, soakMs), result);
-  reportWaiting([]);
+  reportProgress([]);
   return result;
 }
 
@@ -76,10 +82,10 @@ export function describeUnmet({ missing }: { missing: string[] }, soakMs: number
 }
 
 export function progressOf(
-  { missing, waiting }: Omit<VerificationResult, 'proofs'>,
-  goal: WaitText,
-  soakMs: number,
-): WaitText[] {
-  if (missing.length === 0) return [`until all checks have kept passing for ${soakMs / 1000} s`];
-  return waiting?.length ? waiting : [`${goal} (now: ${missing.join('; ')})`];
+  { missing, waiting, remainingFault }: Omit<VerificationResult, 'proofs'> & { remainingFault?: string },
+  { goal, restored, soakMs }: Pick<WaitOptions, 'goal' | 'restored' | 'soakMs'>,
+): string[] {
+  if (missing.length > 0) return waiting?.length ? waiting : [`${goal} (now: ${missing.join('; ')})`];
+  const soak = `until all checks have kept passing for ${soakMs / 1000} s`;
+  return restored === undefined || remainingFault ? [soak] : [serviceIsBack(restored), soak];
 }

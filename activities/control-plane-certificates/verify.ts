@@ -80,6 +80,7 @@ export async function proveCertificatesInUse(
       pollMs: POLL_MS,
       signal,
       goal: 'for the control plane to respond',
+      restored: 'the control plane works',
       isFinal: (last) => 'remainingFault' in last,
     },
   );

@@ -58,8 +58,14 @@ export async function verifyQuorumServes(
       pins.unauthenticated,
     );
   };
-  const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal, goal: 'for the API to match etcd' as const };
-  const { proofs } = await waitUntilStable(checkOnce, notYetHealthy, waiting);
+  const { proofs } = await waitUntilStable(checkOnce, notYetHealthy, {
+    soakMs,
+    timeoutMs,
+    pollMs: POLL_MS,
+    signal,
+    goal: 'for the API to match etcd',
+    restored: 'the API serves the data of etcd',
+  });
   return { proofs };
 }
 

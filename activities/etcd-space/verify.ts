@@ -44,7 +44,14 @@ export async function verifySpace(
       return sample;
     },
     (missing) => failure('NotYetHealthy', missing),
-    { soakMs, timeoutMs, pollMs: POLL_MS, signal: access.signal, goal: 'for etcd to accept writes' },
+    {
+      soakMs,
+      timeoutMs,
+      pollMs: POLL_MS,
+      signal: access.signal,
+      goal: 'for etcd to accept writes',
+      restored: 'etcd accepts writes',
+    },
   );
   const { hash, revision } = await verifySameHash(access, last.members);
   const isSingleMember = last.members.length === 1;

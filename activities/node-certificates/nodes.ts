@@ -157,6 +157,7 @@ export async function proveNodesServe(
       pollMs: POLL_MS,
       signal,
       goal: 'for the nodes to be Ready and serving',
+      restored: 'the nodes are Ready and serving',
     });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const { cli } = platformOf(access.cluster);

@@ -84,6 +84,7 @@ async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input
   };
   const result = await waitUntilStable(check, repairFailure, {
     goal: `for the checks on ${action.node} to pass`,
+    restored: `${action.node} works`,
     soakMs,
     timeoutMs: action.timeoutSeconds * 1000 + soakMs,
     pollMs: 3000,

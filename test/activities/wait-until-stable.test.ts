@@ -4,6 +4,7 @@ import { delayBeforeCheck, progressOf, waitLimit } from '../../activities/common
 import { unknown } from '../../domain/cluster/reading.ts';
 import { verifyEtcdRecovered } from '../../domain/run/etcd/postconditions.ts';
 import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
+import { saysServiceIsBack } from '../../domain/run/postconditions/postcondition.ts';
 import { evaluateConditions, nodeReady } from '../../domain/run/scripted/conditions.ts';
 import { verifyRenewal } from '../../domain/runbooks/control-plane-certificates/postconditions.ts';
 import {
@@ -58,11 +59,25 @@ it('the progress of every verification names each goal, not a failure', () => {
     verifyRenewal({ masters: [], leases: [{ name: 'kube-scheduler' }], hasControllerActed: false }),
     evaluateConditions([nodeReady], withoutApi.masters[0]!, withoutApi),
   ];
-  const shown = results.map((result) => progressOf(result, 'for the fallback', 0));
+  const shown = results.map((result) => progressOf(result, { goal: 'for the fallback', soakMs: 0 }));
   assert.deepEqual(
     shown.map(({ length }) => length),
     results.map(({ missing }) => missing.length),
   );
   assert.doesNotMatch(shown.join(), /could not verify|expected that|fallback/);
   assert.ok(shown[0]!.includes('for 4 mirror pods'));
+});
+
+test('service is said to be back only while every check passes and no other fault remains', () => {
+  const wait = { goal: 'for etcd', restored: 'etcd accepts writes', soakMs: 60_000 } as const;
+  const shown = [
+    progressOf({ missing: [] }, wait),
+    progressOf({ missing: ['no leader'] }, wait),
+    progressOf({ missing: [], remainingFault: 'a member is down' }, wait),
+    progressOf({ missing: [] }, { ...wait, restored: undefined }),
+  ];
+  assert.deepEqual(
+    shown.map((lines) => lines.some(saysServiceIsBack)),
+    [true, false, false, false],
+  );
 });

@@ -11,7 +11,7 @@ import {
   verifyRecovered,
 } from '../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { failure, messageOf } from '../../common/failure.ts';
-import { waitLimit, waitUntilStable } from '../../common/wait-until-stable.ts';
+import { type SoakTimes, waitLimit, waitUntilStable } from '../../common/wait-until-stable.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
@@ -94,7 +94,12 @@ interface CheckResult extends VerificationResult, Pick<ActivityResult, 'remainin
 /** Polls a node until the criteria have held for `soakMs`. A failed check counts as unmet; the next may succeed. */
 export function waitUntilVerified(
   access: ClusterAccess,
-  { node, runId, ...timing }: Omit<RunRef, 'scripts'> & { soakMs: number; timeoutMs: number; pollMs: number },
+  {
+    node,
+    runId,
+    cannotReport,
+    ...timing
+  }: Omit<RunRef, 'scripts'> & PriorFaults & SoakTimes & { pollMs: number },
   { verify, verifyOnNode, lacksIdentity }: Criteria,
 ): Promise<CheckResult> {
   const { cluster, transport, signal } = access;
@@ -133,6 +138,7 @@ export function waitUntilVerified(
       ...timing,
       signal,
       goal: `for the status of ${node}`,
+      restored: cannotReport ? undefined : `the kubelet on ${node} works`,
     }),
   );
 }

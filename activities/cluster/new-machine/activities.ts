@@ -46,6 +46,7 @@ async function verify({ cluster, transport, signal }: ClusterAccess, { pins, oth
     (missing) => failure('NotYetHealthy', missing),
     {
       goal: `for the checks on ${name} to pass`,
+      restored: `${name} works`,
       soakMs,
       timeoutMs: VERIFY_MS + soakMs,
       pollMs: 2000,

@@ -1,5 +1,6 @@
 import { labelOf } from '../../../domain/pages/labels.ts';
 import { isDangerous, summaryOf } from '../../../domain/pages/summaries.ts';
+import { saysServiceIsBack } from '../../../domain/run/postconditions/postcondition.ts';
 import type { BlockedStep, ResolveAction, RunState, StepState } from '../../../domain/run/run.ts';
 import { formatDuration } from '../../../domain/text.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap, wrapKeepingCode } from '../text.ts';
@@ -40,12 +41,14 @@ function stepLines(state: RunState, step: StepState, number: number, { now, styl
   const line = paintOf(mark, style)(withRight(title, stepDuration(step, now, state)));
   const showsNote = step.state === 'running' || step.state === 'skipped';
   const notes = [...(showsNote && step.note ? [step.note] : []), ...waitingLines(step)];
-  return [line, ...notes.map((note) => style.dim(wrapKeepingCode(note, INDENT)))].join('\n');
+  const paint = (note: string) => (saysServiceIsBack(note) ? style.green : style.dim);
+  return [line, ...notes.map((note) => paint(note)(wrapKeepingCode(note, INDENT)))].join('\n');
 }
 
 export function waitingLines({ waitingFor = [] }: StepState): string[] {
   // Retries and older workers report a status instead of a goal.
-  return waitingFor.map((text) => (/^(for|until) /.test(text) ? `Waiting ${text}` : `Waiting: ${text}`));
+  const label = (text: string) => (/^(for|until) /.test(text) ? `Waiting ${text}` : `Waiting: ${text}`);
+  return waitingFor.map((text) => (saysServiceIsBack(text) ? text : label(text)));
 }
 
 function markOf({ plan }: RunState, { id, state }: StepState): string {

@@ -1,6 +1,17 @@
 /** Completes "Waiting …": it names the goal, because an unmet condition is normal while a step runs. */
 export type WaitText = `for ${string}` | `until ${string}`;
 
+const serviceBack = 'Service is back: ';
+
+/** A progress text for the time between the first successful verification and the end of the soak time. */
+export function serviceIsBack(restored: string): string {
+  return `${serviceBack}${restored}. The rest of this step is verification.`;
+}
+
+export function saysServiceIsBack(progress: string): boolean {
+  return progress.startsWith(serviceBack);
+}
+
 /** A condition that must hold after a recovery. `fault` is why it does not, or undefined if it holds. */
 export interface Postcondition {
   claim: string;

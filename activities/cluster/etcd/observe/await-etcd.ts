@@ -17,7 +17,7 @@ import {
 import type { VerificationResult, WaitText } from '../../../../domain/run/postconditions/postcondition.ts';
 import { sleep } from '../../../../lib/wait.ts';
 import { failure, messageOf } from '../../../common/failure.ts';
-import { reportWaiting } from '../../../common/heartbeat.ts';
+import { reportProgress } from '../../../common/heartbeat.ts';
 import { describeUnmet, progressOf } from '../../../common/wait-until-stable.ts';
 import { createBudget } from '../../../connections/api/budget.ts';
 import type { ClusterAccess } from '../../../connections/api/cluster-api.ts';
@@ -72,6 +72,10 @@ const goalTexts: Record<AwaitEtcdInput['goal'], WaitText> = {
   recovered: 'for etcd to be healthy',
 };
 
+const restoredTexts: Partial<Record<AwaitEtcdInput['goal'], string>> = {
+  recovered: 'all etcd members are healthy',
+};
+
 interface CheckResult extends VerificationResult {
   /** When all mutable state had been read. Defaults to the end of the check. */
   seenAt?: number;
@@ -116,7 +120,7 @@ export async function awaitEtcd(access: ClusterAccess, input: AwaitEtcdInput): P
       if (seenAt - heldSince >= soakMs) return { proofs: result.proofs };
     }
     if (now >= deadline) throw timeoutError(input, result);
-    reportWaiting(progressOf(result, goalTexts[goal], soakMs));
+    reportProgress(progressOf(result, { goal: goalTexts[goal], restored: restoredTexts[goal], soakMs }));
     if (result.only === 'api') waitsSince = now;
     const usual = pollDelayMs(goal, now - waitsSince, heldSince !== undefined);
     const pauseMs = result.only === 'api' ? API_POLL_MS : usual;
