@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { shellWord } from '../../../domain/shell.ts';
 import { inventoryFileToWrite } from '../../../worker/config/find.ts';
 import type { Bucket } from '../../../worker/storage/copies.ts';
 import type { Context } from '../../context.ts';
@@ -52,3 +53,13 @@ export function bucketIn(
     ...(s3Credentials !== undefined && { credentials: resolve(s3Credentials) }),
   };
 }
+
+/** The command for another run. Setup remembers all options except those that select the admin kubeconfig. */
+export function setupCommand(cluster: string, { kubeconfig, context }: SetupOptions): string {
+  const words = ['cpr setup', cluster];
+  if (kubeconfig !== undefined) words.push('--kubeconfig', shellWord(kubeconfig));
+  if (context !== undefined) words.push('--context', shellWord(context));
+  return words.join(' ');
+}
+
+export const offeredInterval = '6h';

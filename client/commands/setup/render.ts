@@ -2,6 +2,7 @@ import { shortListOf } from '../../../domain/text.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
 import type { SetupPlan } from '../../setup/plan-setup.ts';
 import { needsChange, type Step } from '../../setup/step.ts';
+import { setupCommand, type SetupOptions } from './options.ts';
 
 const clusterApiNote =
   'Cluster API manages these masters, and cpr cannot pause it. Pause the Cluster in the management cluster before you approve a recovery.';
@@ -9,18 +10,23 @@ const clusterApiNote =
 export function renderCluster(
   { server, platform, seen, masters, assumedUser, hostKeys, skippedWorkers }: SetupPlan,
   cluster: string,
+  options: SetupOptions,
   style: Style,
 ): string {
   const width = Math.max(...Object.keys(masters).map((name) => name.length));
   const checks = seen.healthChecks.map(({ kind, name }) => `${kind} ${name}`);
   const lines = [
-    wrap(`${style.bold(cluster)} runs ${platform.describeRelease(seen.release)} at ${server}`),
+    wrap(`${cluster} runs ${platform.describeRelease(seen.release)} at ${server}`).replace(
+      cluster,
+      style.bold,
+    ),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
   ];
   if (checks.length > 0) lines.push(wrap(`Paused during a recovery: ${checks.join(', ')}`, '  '));
   if (seen.managedBy) lines.push('', wrap(clusterApiNote));
   if (hostKeys.length > 0) lines.push('', renderKeys(hostKeys, platform));
-  if (assumedUser !== undefined) lines.push('', wrapKeepingCode(userNote(cluster, assumedUser)));
+  if (assumedUser !== undefined)
+    lines.push('', wrapKeepingCode(userNote(setupCommand(cluster, options), assumedUser)));
   if (skippedWorkers.length > 0) {
     const note = `Could not read the host key of ${shortListOf(skippedWorkers)}. Runbooks cannot repair a worker node until you run setup again and its key is recorded.`;
     lines.push('', wrap(note));
@@ -28,8 +34,8 @@ export function renderCluster(
   return lines.join('\n');
 }
 
-export function userNote(cluster: string, user: string): string {
-  return `cpr will log in to the masters as ${user}. If your account with passwordless sudo has another name, run \`cpr setup ${cluster} --user NAME\`.`;
+export function userNote(setup: string, user: string): string {
+  return `cpr will log in to the masters as ${user}. If your account with passwordless sudo has another name, run \`${setup} --user NAME\`.`;
 }
 
 /** Host keys cannot be verified automatically, so the user must compare them. */

@@ -2,18 +2,18 @@ import { exists } from '../../../lib/files.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure } from '../../failure.ts';
-import { labeled, wrapKeepingCode } from '../../render/text.ts';
+import { wrapKeepingCode } from '../../render/text.ts';
 import { rescuedWith } from '../../rescue/setup-defaults.ts';
 import { connectAsAdmin } from '../../setup/cluster/admin.ts';
-import { reuseAdvice } from '../../setup/earlier-backups.ts';
 import { readClusters, readInherited } from '../../setup/inventory/read-entry.ts';
 import { planSetup, type SetupPlan } from '../../setup/plan-setup.ts';
-import { needsChange, type Step } from '../../setup/step.ts';
+import { needsChange } from '../../setup/step.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-progress.ts';
 import { applySteps, confirm } from './apply-steps.ts';
-import { bucketIn, inventoryFor, type SetupOptions } from './options.ts';
-import { renderCluster, renderSteps, stepData, summary, userNote } from './render.ts';
+import { bucketIn, inventoryFor, offeredInterval, type SetupOptions } from './options.ts';
+import { renderEnd, renderProblem } from './render-end.ts';
+import { renderCluster, renderSteps, stepData } from './render.ts';
 import { temporalSteps } from './temporal-steps.ts';
 
 export async function runSetup(context: Context, cluster: string, options: SetupOptions): Promise<ExitCode> {
@@ -61,8 +61,6 @@ async function sshFromRescue(context: Context, authorities: string, cluster: str
   );
   return { ...ssh, ...(identity !== undefined && (await exists(identity)) && { identity }) };
 }
-
-const offeredInterval = '6h';
 
 /** Returns the interval, if the user wants scheduled backups and has none yet. */
 async function offerBackups(
@@ -114,7 +112,7 @@ async function confirmAndApply(
     }),
   );
   const steps = [...plan.steps, ...(temporal.result ?? [])];
-  const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
+  const text = () => `${renderCluster(plan, cluster, options, style)}\n\n${renderSteps(steps, style)}`;
   const { server, platform, seen, masters, hostKeys, approvals } = plan;
   const facts = {
     cluster,
@@ -137,7 +135,8 @@ async function confirmAndApply(
   const scheduled = await tryTemporal(() => applySteps(context, temporal.result ?? []));
   const open = [...plan.open, ...temporal.open, ...scheduled.open];
   const data = { ...facts, steps: steps.map(stepData), open };
-  await printResult(context, { data, text: () => renderEnd(plan, cluster, steps, open, context) });
+  const ending = { cluster, steps, open, options };
+  await printResult(context, { data, text: () => renderEnd(plan, ending, styleOf(context)) });
   return open.length === 0 ? exitCodes.done : exitCodes.findings;
 }
 
@@ -150,52 +149,4 @@ async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; ope
     const { what, where, next } = error.text;
     return { open: [[what, where && `(${where})`, next].filter(Boolean).join(' ')] };
   }
-}
-
-function renderEnd(
-  { approvals, assumedUser, newKey, backupEveryMs, mayHaveBackups }: SetupPlan,
-  cluster: string,
-  steps: Step[],
-  open: string[],
-  context: Context,
-): string {
-  const style = styleOf(context);
-  const keyNote =
-    newKey === undefined
-      ? []
-      : [
-          `Move ${newKey} off this machine, for example into a password manager. No backup can be restored without it, and the worker does not need it.`,
-        ];
-  if (open.length > 0) {
-    const first = style.yellow(`Setup of ${cluster} is incomplete.`);
-    return [
-      first,
-      ...[...open, ...keyNote].map(renderProblem),
-      labeled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
-    ].join('\n');
-  }
-  const reuseNote = mayHaveBackups ? ` ${reuseAdvice}` : '';
-  const next = [...keyNote];
-  if (assumedUser !== undefined) next.push(userNote(cluster, assumedUser));
-  if (approvals === 'none') next.push(chooseApprovals);
-  next.push(
-    'Start or restart `cpr worker`: it reads the inventory only at startup.',
-    `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,
-    backupEveryMs === undefined
-      ? `Run \`cpr setup ${cluster} --backup-every ${offeredInterval}\` to schedule etcd backups.${reuseNote}`
-      : `Run \`cpr snapshots create ${cluster}\` to take a backup now.`,
-  );
-  return [
-    style.green(`${cluster} is set up: ${summary(steps)}.`),
-    '',
-    'Next:',
-    ...next.map((sentence, index) => wrapKeepingCode(sentence, '     ', undefined, `  ${index + 1}. `)),
-  ].join('\n');
-}
-
-const chooseApprovals =
-  "Choose an approval mode (see `cpr explain security`) and set `approvals` in the cluster's inventory entry. Until then, cpr can diagnose and plan, but makes no changes.";
-
-function renderProblem(sentence: string): string {
-  return wrapKeepingCode(sentence, '    ', undefined, '  - ');
 }

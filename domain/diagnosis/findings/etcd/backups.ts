@@ -123,10 +123,12 @@ export const backupFindings = {
       if (backups && isCoveredBy(backups, at)) return undefined;
       const newest =
         snapshot === 'none' ? 'none was found' : `the latest is from ${snapshot.takenAt}, ${snapshot.where}`;
-      const next = backups ? `cpr snapshots create ${cluster}` : 'cpr explain backups';
+      const next = backups
+        ? `To take a backup, run \`cpr snapshots create ${cluster}\``
+        : 'To learn how to set up backups, run `cpr explain backups`';
       return {
         severity: 'info',
-        sentence: `there is no etcd snapshot from the last two days: ${newest}. To take a backup, run \`${next}\``,
+        sentence: `there is no etcd snapshot from the last two days: ${newest}. ${next}`,
         evidence: [{ fact: newest, source: newestSnapshot.source }],
       };
     },
