@@ -30,6 +30,11 @@ export async function withSigningKey<T>(
   return await work(path);
 }
 
+/** Fails if there is no key to sign with, so that nobody answers prompts in vain. */
+export async function requireSigningKey(context: Context, named: string | undefined): Promise<void> {
+  await withSigningKey(context, named, async () => {});
+}
+
 /** The public key, as `ssh-ed25519 AAAA…`; undefined if it cannot be read without a passphrase. */
 async function publicKeyOf(context: Context, named: string | undefined): Promise<string | undefined> {
   const file = namedKey(context, named);
@@ -56,7 +61,9 @@ async function readable(file: string): Promise<string> {
 }
 
 async function onlyAgentKey(context: Context): Promise<string> {
-  const { code, stdout } = await runOpenSsh(context, 'ssh-add', ['-L']);
+  // Listing keys never prompts, and in a terminal ssh-add would print its own error if there is no agent.
+  const unattended = { ...context, io: { ...context.io, interactive: false } };
+  const { code, stdout } = await runOpenSsh(unattended, 'ssh-add', ['-L']);
   const keys = code === 0 ? stdout.split('\n').filter((line) => line !== '') : [];
   const [only] = keys;
   if (only !== undefined && keys.length === 1) return only;

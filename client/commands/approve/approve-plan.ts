@@ -3,6 +3,7 @@ import { riskOf } from '../../../domain/run/plan.ts';
 import { confirmPlan } from '../../approvals/confirm-plan.ts';
 import type { StatementOptions } from '../../approvals/options.ts';
 import { approvalMessage, notWaitingForApproval, sendMessage, sendTo } from '../../approvals/send-message.ts';
+import { requireSigningKey } from '../../approvals/signing-key.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
@@ -36,6 +37,7 @@ export async function approvePlan(
   if (phase !== 'waiting-for-approval' || !plan || !digest) throw notWaitingForApproval(state);
   const view = viewOf(context, gateway, run);
   if (options.digest === undefined) {
+    if (state.approvals === 'signed' && context.io.interactive) await requireSigningKey(context, options.key);
     // Print the plan even with `-o json`, because the approver must see it before confirming.
     if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
     context.io.err(`${renderDangerousSteps(state, view)}\n\n`);

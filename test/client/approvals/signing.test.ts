@@ -136,6 +136,15 @@ describe('signing errors suggest a fix for', () => {
     assert.match(err, /ssh-agent has no\s+keys[^]*--key/);
   });
 
+  it('no key, before the approver is asked anything', async () => {
+    const { code, err } = await runSigned('approve lab', waiting(), {
+      env: { CPR_SIGNING_KEY: '' },
+      answers: ['lab', anna],
+    });
+    assert.equal(code, 2);
+    assert.match(err, /^Error: .*ssh-agent has no\s+keys/);
+  });
+
   it('a missing key', async () => {
     const { code, err } = await runSigned(
       `approve lab --by x --key /nowhere/key --digest ${digest12}`,
