@@ -12,6 +12,7 @@ import type { NodeTransport } from '../../../connections/node/transport.ts';
 import { readingOf } from '../../control-plane/readings.ts';
 import { parseLogLine } from '../../logs/log-line.ts';
 import { compareMaster, type CompareOptions } from './compare-master.ts';
+import { keepComparison } from './recent-comparisons.ts';
 
 /**
  * Adds the differences of each master whose configuration may explain a fault. If there is no such master, nothing is
@@ -28,11 +29,11 @@ export async function compareMasters(
   const compare = async (master: MasterObservation) => {
     if (!failing.includes(master)) return master;
     const compared = compareMaster({ transport, signal, ...roleOf(master, observation) });
-    const differences = compared.then((result) =>
-      hasOwnFiles(observation)
-        ? result.differences
-        : withOperatorState(result.differences, master, observation),
-    );
+    const differences = compared.then((result) => {
+      if (!hasOwnFiles(observation)) return withOperatorState(result.differences, master, observation);
+      keepComparison(observation.cluster, master.name, result);
+      return result.differences;
+    });
     const isDamaged = causes.some(
       ({ node, misconfiguration }) => node === master.name && misconfiguration?.kind === 'storage-damaged',
     );

@@ -8,6 +8,7 @@ import { writing } from './compare-file.ts';
 import { type ComparedMaster, compareMaster } from './compare-master.ts';
 import { roleOf } from './compare-masters.ts';
 import { applyEdits } from './edits.ts';
+import { takeComparison } from './recent-comparisons.ts';
 
 /**
  * The input of `revert-differences.sh`. A plan names its differences only by ID, because their lines may be secret.
@@ -16,6 +17,9 @@ import { applyEdits } from './edits.ts';
 export async function revertInput(access: ClusterAccess, node: string, files: string[]): Promise<string> {
   const { cluster, transport, signal } = access;
   const master = { name: node, address: cluster.masters[node]!.address };
+  // The IDs cover the new content, and the script checks that each file is unchanged, so the recheck's result is enough.
+  const recent = takeComparison(cluster.name, node);
+  if (recent) return inputFor(recent, files);
   // A single kubeadm master has no other to compare with, and an observation would only prolong the outage.
   if (Object.keys(cluster.masters).length === 1 && hasOwnFiles(cluster)) {
     const role = { master, healthy: undefined, hasOtherMasters: false, ...onPlatform(cluster) };
