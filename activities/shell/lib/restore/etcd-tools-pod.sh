@@ -10,12 +10,12 @@ etcd_tools::start_pod() {
     cat >"$MANIFEST_DIR/.cpr-etcd-tools"
     file::replace "$MANIFEST_DIR/.cpr-etcd-tools" "$TOOLS_MANIFEST"
     platform::ensure_tools_pod_starts
-    for ((tries = 0; tries < 120; tries++)); do
+    for ((tries = 0; tries < 480; tries++)); do
         ETCD_CONTAINER=$(etcd::list_containers "tools-$NODE" | etcd::choose_container) || :
         if [ -n "$ETCD_CONTAINER" ]; then
             return 0
         fi
-        sleep 1
+        sleep 0.25
     done
     cpr::fail 'the kubelet did not start a container from the etcd image'
 }
@@ -24,5 +24,6 @@ etcd_tools::start_pod() {
 etcd_tools::stop_pod() {
     [ -e "$TOOLS_MANIFEST" ] || return 0
     rm -f "$TOOLS_MANIFEST"
-    etcd::stop_pod "tools-$NODE"
+    # Unlike etcd, this pod does no harm if the kubelet starts it once more, so there is no need to watch for that.
+    etcd::stop_pod "tools-$NODE" 1
 }
