@@ -11,6 +11,7 @@ import { measureChecks } from './bench/checks.ts';
 import { measureDiagnosis } from './bench/diagnosis.ts';
 import { measureDrill } from './bench/drills.ts';
 import { fleetTable, measureFleet } from './bench/fleet.ts';
+import { measureOutages, outageTable } from './bench/outage.ts';
 import {
   printArchives,
   printChecks,
@@ -46,11 +47,12 @@ const { values, positionals } = parseArgs({
     help: { type: 'boolean', short: 'h' },
     output: { type: 'string', short: 'o' },
     clusters: { type: 'string', default: '1000' },
+    age: { type: 'string', default: '10m' },
     every: { type: 'string', default: '5m' },
   },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|repairs|reference|replacement|rebuild|start|approvals|checks|fleet|archive] [-- -o json]
+  console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|outage|repairs|reference|replacement|rebuild|start|approvals|checks|fleet|archive] [-- -o json]
 
 service [RUNBOOK...]: On three kubeadm masters and then on one, time each runbook from its approval until clients
 are served again, against a script. Reports the medians of three. A running lab limits it to the runbooks for its size.
@@ -78,6 +80,10 @@ diagnosis: Time \`cpr diagnose\` on the healthy lab and with three faults, five 
 
 rescue: On one broken kubeadm master, time \`cpr diagnose ssh://\` and \`cpr rescue\` up to its approval prompt,
 from the archive of cpr.
+
+outage [--age 10m]: On one kubeadm master, make a bad edit, let the certificates expire, and corrupt etcd's database.
+When each fault has the given age, time \`cpr rescue\` with an immediate approval until the API accepts a write. Reports
+medians of three, which takes ten times the age.
 
 repairs: On one rebooted kubeadm master, repair a disabled kubelet, an edited manifest and a new address, with a
 script and with a runbook. Time each until the API server is ready. Reports medians of three. Changes the address
@@ -152,6 +158,11 @@ if (positionals[0] === 'fleet') {
   console.log(values.output === 'json' ? JSON.stringify(result, null, 2) : `\n${fleetTable(result)}`);
   process.exit(result.problems.length === 0 ? 0 : 1);
 }
+const outageAgeMs = parseDuration(values.age);
+if (outageAgeMs === undefined) {
+  console.error('Expected a duration for --age, such as 10m.');
+  process.exit(2);
+}
 const reason = unsupportedHostReason(thisMachine());
 if (reason) {
   console.error(reason);
@@ -176,6 +187,10 @@ try {
   } else if (positionals[0] === 'rescue') {
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
     printRescue(values.output, await measureRescue(lab, log));
+  } else if (positionals[0] === 'outage') {
+    const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
+    const rows = await measureOutages(lab, { ageMs: outageAgeMs, say: log, signal });
+    console.log(values.output === 'json' ? JSON.stringify(rows, null, 2) : `\n${outageTable(rows)}`);
   } else if (positionals[0] === 'repairs' || positionals[0] === 'reference') {
     const measure = positionals[0] === 'repairs' ? measureRepairs : measureReference;
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
