@@ -68,7 +68,7 @@ it('the progress of every verification names each goal, not a failure', () => {
   assert.ok(shown[0]!.includes('for 4 mirror pods'));
 });
 
-test('service is said to be back only while every check passes and no other fault remains', () => {
+it('service is said to be back only while every check passes and no other fault remains', () => {
   const wait = { goal: 'for etcd', restored: 'etcd accepts writes', soakMs: 60_000 } as const;
   const shown = [
     progressOf({ missing: [] }, wait),

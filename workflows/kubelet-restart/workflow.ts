@@ -29,12 +29,13 @@ interface Memory {
 }
 
 export function examineNodes(observer: Observer, memory: Memory): Promise<Verdict> {
-  return observeMasters(kubeletRestart, async ({ reads, request: { cluster, node } }) => {
-    const earlier = { cluster, ...ifDefined({ node }), hangs: memory.hangs ?? {} };
-    const details = await observeDetails(reads, kubeletRestart, earlier);
+  const { hangs = {} } = memory;
+  const inspect = async ({ reads, request: { cluster, node } }: Observer) => {
+    const details = await observeDetails(reads, kubeletRestart, { cluster, ...ifDefined({ node }), hangs });
     memory.hangs = hangsIn(details.closer);
     return details;
-  })(observer);
+  };
+  return observeMasters(kubeletRestart, inspect, { hung: Object.keys(hangs) })(observer);
 }
 
 /** Stopping a service that ignores signals and starting it again can take minutes. */

@@ -76,6 +76,8 @@ export interface ObserveOptions {
   withDetails?: boolean;
   /** Update the last known good configuration, if the inventory enables it. Only for scheduled health checks. */
   mayRecord?: true;
+  /** The masters on which the caller has already confirmed a hang. */
+  hung?: string[];
   /** Anything that is not read by then is unknown. */
   withinMs?: number;
 }
@@ -104,6 +106,7 @@ export async function observeControlPlane(
   const nodes = startScripts(transport, cluster, deadline.signal, {
     withHosts,
     mayRecord,
+    hung: options.hung,
   });
   const context = { cluster, at, budget, nodes, ownToken, withFunctions };
   const finish = (observation: Observation) => {

@@ -26,11 +26,17 @@ export interface NodeScripts {
   host?: Promise<Reading<HostObservation>>;
 }
 
+interface ScriptOptions {
+  withHosts: boolean;
+  mayRecord: boolean | undefined;
+  hung: string[] | undefined;
+}
+
 export function startScripts(
   transport: NodeTransport,
   { masters, recordConfiguration = false }: ClusterConnection,
   signal: AbortSignal,
-  { withHosts, mayRecord = false }: { withHosts: boolean; mayRecord: boolean | undefined },
+  { withHosts, mayRecord = false, hung = [] }: ScriptOptions,
 ): Map<string, NodeScripts> {
   const options = { signal, timeoutMs: NODE_TIMEOUT_MS };
   const record = mayRecord && recordConfiguration;
@@ -43,7 +49,7 @@ export function startScripts(
   return new Map(
     Object.keys(masters).map((name, index) => {
       const kubelet = readingOf(
-        observeNode(transport, name, { ...options, acceptsRenamed: withHosts }),
+        observeNode(transport, name, { ...options, acceptsRenamed: withHosts, wasHung: hung.includes(name) }),
         `ssh ${name}: observe-kubelet.sh`,
       );
       const host = hosts[index];

@@ -22,6 +22,8 @@ interface ObserveOptions {
    * new name.
    */
   acceptsRenamed?: boolean;
+  /** The kubelet is known to have been hung, so one timeout is enough to report that again. */
+  wasHung?: boolean;
 }
 
 /**
@@ -33,8 +35,13 @@ export function observeNode(
   node: string,
   options: ObserveOptions,
 ): Promise<NodeObservation> {
-  const { runId = '', acceptsRenamed } = options;
-  const args = [String(JOURNAL_MINUTES), runId, ...(acceptsRenamed ? ['or-renamed'] : [])];
+  const { runId = '', acceptsRenamed, wasHung } = options;
+  const args = [
+    String(JOURNAL_MINUTES),
+    runId,
+    acceptsRenamed ? 'or-renamed' : '',
+    wasHung ? 'was-hung' : '',
+  ];
   return runObservation(transport, node, args, options, parseNodeObservation);
 }
 

@@ -1,4 +1,5 @@
-# observe-kubelet.sh NODE WINDOW_MINUTES [RUN [or-renamed]]: reports this master's kubelet, etcd member and API server.
+# observe-kubelet.sh NODE WINDOW_MINUTES [RUN [or-renamed [was-hung]]]: reports this master's kubelet, etcd member and
+# API server. With `was-hung`, an earlier observation has already told a hung kubelet from a busy one.
 # With `health` instead of the minutes, reports only the health of etcd and the API server; with
 # `installation`, only how the node was installed.
 # Read-only, takes no lock. Returns certificates, hashes, dates and counts, never a key, a token or a kubeconfig.
@@ -248,7 +249,7 @@ if [[ $HTTP_STATUS = 40[13] ]] && [ -e "$KUBELET_CERT" ] && ! kubelet::file_may_
 fi
 # Retry once to distinguish a hung kubelet from a busy one.
 http::read_response kubelet
-if [ "$CURL_EXIT_CODE" = 28 ]; then
+if [ "$CURL_EXIT_CODE" = 28 ] && [ "${5:-}" != was-hung ]; then
     http::send kubelet
 fi
 

@@ -1,3 +1,4 @@
+import type { ObserveOptions } from '../../../activities/cluster/control-plane/observe-control-plane.ts';
 import type { Activities } from '../../../activities/contract.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
@@ -23,6 +24,7 @@ export function observeMasters<Detail extends keyof Activities>(
   runbook: Runbook<Plan, NoInfer<DecisionInput & Details<Detail>>, Detail>,
   inspect = ({ reads, request }: Observer): Promise<NoInfer<Details<Detail>>> =>
     observeDetails(reads, runbook, request),
+  options: Pick<ObserveOptions, 'hung'> = {},
 ): (observer: Observer) => Promise<Verdict> {
   return async (observer) => {
     const { request, runId, reads } = observer;
@@ -30,7 +32,7 @@ export function observeMasters<Detail extends keyof Activities>(
     const more = isCustom(runbook) ? customReads : runbook.definition?.repairsOutage && outageReads;
     const [settings, observation, details] = await Promise.all([
       readSettings(observer),
-      reads.observeControlPlane({ cluster, ...more }, { note: `Observe ${cluster}` }),
+      reads.observeControlPlane({ cluster, ...more, ...options }, { note: `Observe ${cluster}` }),
       inspect(observer),
     ]);
     observer.record(settings, observation.api);
