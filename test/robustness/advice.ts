@@ -1,12 +1,16 @@
 import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { listOf, remove } from '../../lab/cluster/api/client.ts';
+import { undoMistake } from '../../lab/faults/random/random-edit.ts';
+import { restartEverything } from '../../lab/faults/shared/kubelet-unit.ts';
 import { etcdManifest, restoreManifest } from '../../lab/faults/shared/manifest.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
 import { switchOn } from '../../lab/faults/shared/power.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { hierarchies, setFrozen } from '../../lab/node/cgroups.ts';
 import { waitForSsh } from '../../lab/node/ssh.ts';
-import type { InjectedFault } from './schedule.ts';
+import { bootBlankMachine } from '../lab/support/drills/machines.ts';
+import type { Fault } from './faults.ts';
+import { type InjectedFault, LOST_MASTER } from './schedule.ts';
 
 /** Something that the operator does because a screen says so. */
 export interface ManualStep {
@@ -30,6 +34,11 @@ const remedies: Record<string, Remedy> = {
     advice: checkTheMachine,
     what: 'power on',
     run: (lab, node) => switchOn(lab, node).then(() => waitForSsh(lab.settings, node)),
+  },
+  [LOST_MASTER]: {
+    advice: /Start a machine that has the Kubernetes packages/,
+    what: 'start a blank machine in place of',
+    run: (lab, node) => bootBlankMachine(lab, node),
   },
   'node-frozen': {
     advice: checkTheMachine,
@@ -74,7 +83,8 @@ const remedies: Record<string, Remedy> = {
 export function stepFor(text: string, lab: Lab, remaining: Set<InjectedFault>): ManualStep | undefined {
   const fault = [...remaining].find(
     ({ name, node }) =>
-      remedies[name]?.advice.test(text) && (lab.masters.length === 1 || text.includes(node)),
+      remedies[name]?.advice.test(text) &&
+      (lab.masters.length === 1 || name === LOST_MASTER || text.includes(node)),
   );
   if (!fault) return undefined;
   const { what, run } = remedies[fault.name]!;
@@ -82,6 +92,35 @@ export function stepFor(text: string, lab: Lab, remaining: Set<InjectedFault>): 
     what: `${what} ${fault.node}`,
     run: () => run(lab, fault.node).then(() => remaining.delete(fault)),
   };
+}
+
+/** Undoes a random edit by hand, if the text names its file. */
+export function correctionFor(text: string, lab: Lab, remaining: Set<Fault>): ManualStep | undefined {
+  // The advice about a missing network configuration can name only its directory.
+  const fault = [...remaining].find(
+    ({ mistake }) => mistake && text.includes(mistake.path.replace(/(?<=net\.d)\/.*/, '')),
+  );
+  if (!fault) return undefined;
+  return {
+    what: `correct ${fault.mistake!.path} on ${fault.node}`,
+    async run() {
+      await undoMistake(lab, fault.node);
+      await restartEverything(lab, fault.node);
+      remaining.delete(fault);
+    },
+  };
+}
+
+/** The options that replace the lost master, if the text suggests them. It does so for any master that is down. */
+export function replaceFlags(text: string, faults: readonly InjectedFault[]): string[] | undefined {
+  const lost = faults.find(({ name, node }) => name === LOST_MASTER && text.includes(`--replace ${node}`));
+  return lost && ['--replace', lost.node];
+}
+
+/** Confirms the data of the masters in a refusal's reason, if it asks. No fault of the lab reverts a disk. */
+export function intactFlags(text: string, reason: string, lab: Lab): string[] | undefined {
+  if (!text.includes('`--intact <master>`')) return undefined;
+  return ['--intact', lab.masters.filter((name) => reason.includes(name)).join()];
 }
 
 /** The commands of a finding, pasted into a shell as they are. Undefined if they only look. */

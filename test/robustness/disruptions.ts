@@ -7,9 +7,9 @@ import { waitForSsh } from '../../lab/node/ssh.ts';
 import { nodeDir } from '../../lab/settings.ts';
 import { run } from '../../lib/process.ts';
 import { silentProgress } from '../../lib/progress.ts';
-import { poll, sleep } from '../../lib/wait.ts';
+import { sleep } from '../../lib/wait.ts';
 import type { Disruption } from './schedule.ts';
-import type { Site } from './site.ts';
+import type { Session } from './session.ts';
 
 export interface Period {
   from: number;
@@ -22,26 +22,27 @@ export interface Disrupted extends Period, Pick<Disruption, 'kind'> {
 }
 
 /** Starts a disruption, and returns the function that ends it. */
-type Start = (site: Site, node: string) => Promise<(() => Promise<unknown>) | undefined>;
+type Start = (session: Session, node: string) => Promise<(() => Promise<unknown>) | undefined>;
 
 const quietly = { progress: silentProgress() };
 
 const starts: Record<Disruption['kind'], Start> = {
-  async 'kill-worker'({ workers, startWorker }) {
-    await workers.at(-1)!.kill();
+  async 'kill-worker'({ killWorker, startWorker }) {
+    await killWorker();
     return startWorker;
   },
-  async 'second-fault'(site, node) {
-    await site.workers.at(-1)!.kill();
-    const powerOn = await starts.reboot(site, node);
+  async 'interrupt-worker'({ interruptWorker, startWorker }) {
+    await interruptWorker();
+    return startWorker;
+  },
+  async 'second-fault'(session, node) {
+    await session.killWorker();
+    const powerOn = await starts.reboot(session, node);
     // The master stays off while the new worker resumes the run.
-    await site.startWorker();
+    await session.startWorker(node);
     return powerOn;
   },
-  async 'kill-temporal'({ fixture: { temporal } }) {
-    await temporal.killServer();
-    return () => temporal.startServerAgain();
-  },
+  'kill-temporal': ({ killTemporal }) => killTemporal(),
   async 'cut-ssh'({ lab }, node) {
     await faultNamed('ssh-closed').break(lab, node, quietly);
     return () => faultNamed('ssh-closed').healByForce(lab, node, quietly);
@@ -69,8 +70,8 @@ const starts: Record<Disruption['kind'], Start> = {
       await lab.sh(node, ['systemctl', 'restart', '--no-block', 'lab-images']);
     };
   },
-  async abort({ cpr }) {
-    await cpr('abort', '--by=ada', '--reason=second thoughts');
+  async abort({ abort }) {
+    await abort();
     return undefined;
   },
 };
@@ -80,35 +81,29 @@ export function affectsMachine({ kind }: Pick<Disruption, 'kind'>): boolean {
   return ['partition', 'reboot', 'fill-disk', 'second-fault'].includes(kind);
 }
 
+/** Waits until the step at this position has started, and names it. Undefined if the run stops before that. */
+export type UntilStep = (position: number) => Promise<string | undefined>;
+
 /** Disrupts the run that is about to be approved. Undefined if it stops before the chosen step. */
 export async function disrupt(
-  site: Site,
+  session: Session,
   disruption: Disruption,
   reachable: string[],
+  untilStep: UntilStep,
 ): Promise<Disrupted | undefined> {
   const { kind, position, delayMs, seconds } = disruption;
-  const { steps, gate } = (await poll(site.state, { everyMs: 500, maxTries: 5 }))!;
-  const index = Math.floor(position * steps.length);
-  const state = await poll(site.state, {
-    until: (now) =>
-      Boolean(
-        now &&
-        (now.steps[index]?.startedAt || now.outcome || now.blocked || (now.gate && now.gate.id !== gate?.id)),
-      ),
-    everyMs: 250,
-    timeoutMs: 600_000,
-    signal: site.signal,
-  });
-  if (!state?.steps[index]?.startedAt || state.outcome) return undefined;
-  await sleep(delayMs, site.signal);
+  const { log, signal } = session;
+  const step = await untilStep(position);
+  if (step === undefined) return undefined;
+  await sleep(delayMs, signal);
   const node = reachable.includes(disruption.node) ? disruption.node : reachable[0]!;
-  const [step, from] = [steps[index]!.id, Date.now()];
-  site.log(`${kind}${affectsMachine(disruption) || kind === 'cut-ssh' ? ` on ${node}` : ''} at step ${step}`);
-  const end = await starts[kind](site, node);
+  const from = Date.now();
+  log(`${kind}${affectsMachine(disruption) || kind === 'cut-ssh' ? ` on ${node}` : ''} at step ${step}`);
+  const end = await starts[kind](session, node);
   if (end) {
-    await sleep(seconds * 1000, site.signal);
+    await sleep(seconds * 1000, signal);
     await end();
-    site.log(`${kind} ended`);
+    log(`${kind} ended`);
   }
   return { kind, step, from, to: Date.now() };
 }

@@ -9,13 +9,15 @@ import { withLock } from '../../lib/locks.ts';
 import { elapsed, silentProgress, terminalProgress } from '../../lib/progress.ts';
 import { succeeds } from '../../lib/wait.ts';
 import { abortOnInterrupt } from '../../scripts/interrupt.ts';
+import { makeDeliberateEdits } from '../lab/faults/random-edits.ts';
 import { checkHealthy } from './invariants/health.ts';
 import { playRound } from './round.ts';
 import { describeSchedule, type Schedule, scheduleOf } from './schedule.ts';
 
 const HELP = `
-Each round has its own seed, counted up from --seed, which selects the lab, the
-faults and the disruption. Results and evidence go to out/robustness/.
+Each round has its own seed, counted up from --seed, which selects the lab, a
+site or a rescue, the faults and the disruption. Results and evidence go to
+out/robustness/.
 
 Examples:
   npm run test:robustness -- --seed 100 --rounds 24
@@ -94,7 +96,15 @@ async function ensureLab({ kubernetes, masters }: Schedule): Promise<void> {
   const isSame = lab?.masters.length === masters && minorOf(lab.kubernetesVersion) === kubernetes;
   if (isSame && (await succeeds(checkHealthy(lab)))) return;
   await takeLabDown();
-  await labUp({ platform: 'kubeadm', kubernetes, masters, diskBytes: DISK_BYTES, progress, signal });
+  const started = await labUp({
+    platform: 'kubeadm',
+    kubernetes,
+    masters,
+    diskBytes: DISK_BYTES,
+    progress,
+    signal,
+  });
+  await Promise.all(started.masters.map((node) => makeDeliberateEdits(started, node)));
 }
 
 async function passes(schedule: Schedule): Promise<boolean> {

@@ -11,9 +11,10 @@ const DRAWN_DISRUPTIONS = [
   'reboot',
   'fill-disk',
   'abort',
+  'interrupt-worker',
 ] as const;
 
-/** `second-fault` kills the worker, and another master loses power while the worker is down. */
+/** `second-fault` kills the worker, and a master loses power while the worker is down. */
 export const DISRUPTIONS = [...DRAWN_DISRUPTIONS, 'second-fault'] as const;
 
 export interface Disruption {
@@ -26,12 +27,19 @@ export interface Disruption {
   seconds: number;
 }
 
+export const RANDOM_EDIT = 'random-edit';
+/** The machine is gone for good, so only a blank one can take its place. */
+export const LOST_MASTER = 'node-lost';
+
 export interface InjectedFault {
   name: string;
   node: string;
+  /** Selects the mistake of a random edit. */
+  seed?: number;
 }
 
 export interface Round {
+  mode: 'site' | 'rescue';
   faults: InjectedFault[];
   disruption?: Disruption;
   /** How long the screens may offer nothing that helps. */
@@ -46,6 +54,15 @@ export interface Schedule extends Round {
 
 /** Consecutive seeds share a lab, which takes a minute to start. */
 const ROUNDS_PER_LAB = 4;
+
+/**
+ * The rounds of a lab with three masters, and then of one with a single master. The order is fixed, so that a short
+ * campaign has every kind. A random edit or a lost master comes late, because the repair may change the lab for good.
+ */
+const KINDS = [
+  ['faults', 'second-fault', RANDOM_EDIT, LOST_MASTER],
+  ['faults', 'second-fault', 'faults', RANDOM_EDIT],
+].flat();
 
 /** Faults are injected in this order, because each needs what a later one breaks. */
 const LAYERS = [
@@ -92,6 +109,7 @@ export function scheduleOf(seed: number): Schedule {
     const { name, onlyOn } = pick(predictableFaultsOf({ platform: 'kubeadm', masters: nodes }));
     return { name, node: onlyOn ?? pick(nodes) };
   };
+  const kind = KINDS[seed % KINDS.length]!;
   const length = pick([1, 2, 2]);
   const drawFaults = (): InjectedFault[] => {
     const faults = Array.from({ length }, drawFault).toSorted((a, b) => layerOf(a) - layerOf(b));
@@ -99,7 +117,9 @@ export function scheduleOf(seed: number): Schedule {
     if (faults.every(cutsAccess)) return drawFaults();
     return length === 1 || canCombine(faults[0]!, faults[1]!) ? faults : drawFaults();
   };
-  const faults = drawFaults();
+  const faults = [RANDOM_EDIT, LOST_MASTER].includes(kind)
+    ? [{ name: kind, node: pick(nodes), ...(kind === RANDOM_EDIT && { seed: Math.floor(random() * 1e9) }) }]
+    : drawFaults();
   const disruption: Disruption = {
     kind: pick(DRAWN_DISRUPTIONS),
     // The master under repair is the more interesting target.
@@ -108,23 +128,24 @@ export function scheduleOf(seed: number): Schedule {
     delayMs: pick([0, 200, 500, 1000]),
     seconds: pick([3, 10, 30]),
   };
-  // Drawn last, so that a seed's faults stay the same when a kind is added.
-  if (masters === 3 && disruption.kind.startsWith('kill-') && random() < 0.5) {
-    disruption.kind = 'second-fault';
-    disruption.node = pick(nodes.filter((node) => node !== faults[0]!.node));
+  if (kind === 'second-fault') {
+    disruption.kind = kind;
+    disruption.node = pick(nodes.filter((node) => masters === 1 || node !== faults[0]!.node));
   }
   return {
     seed,
     kubernetes: KUBERNETES_MINORS[block % KUBERNETES_MINORS.length]!,
     masters,
+    // Each kind alternates between the two.
+    mode: (seed + Math.floor(seed / KINDS.length)) % 2 === 0 ? 'site' : 'rescue',
     faults,
     disruption,
   };
 }
 
-export function describeSchedule({ seed, kubernetes, masters, faults, disruption }: Schedule): string {
+export function describeSchedule({ seed, kubernetes, masters, mode, faults, disruption }: Schedule): string {
   return [
-    `Seed ${seed}: Kubernetes ${kubernetes}, ${masters === 1 ? 'one master' : 'three masters'}`,
+    `Seed ${seed}: Kubernetes ${kubernetes}, ${masters === 1 ? 'one master' : 'three masters'}, ${mode}`,
     ...faults.map(({ name, node }) => `  fault       ${name} on ${node}`),
     ...(disruption ? [`  disruption  ${disruption.kind}`] : []),
   ].join('\n');

@@ -42,7 +42,8 @@ export async function setQuota(
   await restartContainers(lab, node, ['etcd'], () => overwrite(lab, node, ETCD_MANIFEST, after));
   const probe = async () => {
     const pod = await lab.api.get<PodObject>(`/api/v1/namespaces/kube-system/pods/etcd-${node}`);
-    const isCurrent = JSON.stringify(pod.spec).includes(QUOTA_FLAG) === (bytes !== undefined);
+    const isCurrent =
+      JSON.stringify(pod.spec).includes(`${QUOTA_FLAG}${bytes ?? ''}`) === (bytes !== undefined);
     return (isCurrent && isReady(pod)) || 'the mirror pod is outdated or not Ready';
   };
   await waitUntil(`${node}: etcd restarted`, probe, { withinMs: 4 * 60_000, everyMs: 1000, signal });

@@ -71,7 +71,7 @@ for (const [index, seed] of seeds.entries())
     t.diagnostic('repaired');
     const left = await deliberateEditsOn(lab, node);
     assert.deepEqual(
-      deliberate.filter((edit) => !left.includes(edit)),
+      deliberate.filter((edit) => !left.some((one) => one.text === edit.text)),
       [],
       'deliberate edits were lost',
     );

@@ -63,11 +63,11 @@ export async function makeDeliberateEdits(lab: Lab, node: string): Promise<void>
   );
 }
 
-export async function deliberateEditsOn(lab: Lab, node: string): Promise<string[]> {
-  const found: string[] = [];
+export async function deliberateEditsOn(lab: Lab, node: string): Promise<{ path: string; text: string }[]> {
+  const found: { path: string; text: string }[] = [];
   if (lab.platform !== 'kubeadm') return found;
   for (const [path, , text] of deliberateEdits)
-    if ((await lab.sh(node, ['grep', '-qF', '-e', text, path])).code === 0) found.push(text);
+    if ((await lab.sh(node, ['grep', '-qF', '-e', text, path])).code === 0) found.push({ path, text });
   return found;
 }
 

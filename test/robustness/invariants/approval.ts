@@ -13,6 +13,9 @@ for unit in kubelet containerd; do
   systemctl show $unit -p Id,NRestarts,InvocationID | xargs | grep -w NRestarts=0
 done`;
 
+/** A rescue uses a master's admin.conf. The lab has an administrator of its own. */
+const RESCUE_USER = 'kubernetes-admin';
+
 /** Returns a check that cpr has since changed no credential, manifest, unit, data directory or API object. */
 export async function watchForChanges(lab: Lab): Promise<() => Promise<void>> {
   const { settings } = lab;
@@ -41,6 +44,7 @@ export async function watchForChanges(lab: Lab): Promise<() => Promise<void>> {
         .filter((line) => !line.includes('NRestarts'))
         .map((line) => `gone from ${line}`),
       ...(await writesByCpr({ ...lab, masters }, since)),
+      ...(await writesByCpr({ ...lab, masters }, since, RESCUE_USER)),
     ]);
   };
 }

@@ -3,6 +3,7 @@ import { notReady } from '../../../lab/cluster/api/health.ts';
 import { isApiServerReady, leaseOf, on } from '../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { poll } from '../../../lib/wait.ts';
+import { untilWorking } from '../../lab/faults/random-edits.ts';
 import { type Invariant, requireNone } from './violation.ts';
 
 /** Throws unless it holds. */
@@ -84,6 +85,12 @@ export function checkRecovered(
 /** Allows for one renewal of a kubelet's Lease. */
 export function checkHealthy(lab: Lab): Promise<void> {
   return check('healthy is true', lab, lab.masters, everything, 15_000);
+}
+
+/** Repeats the probes by which a random edit counted as a fault. A pod's status lags behind its container. */
+export async function checkWorksAgain(lab: Lab, node: string): Promise<void> {
+  const why = await untilWorking(lab, node, 45_000);
+  requireNone('healthy is true', why === undefined ? [] : [why]);
 }
 
 async function check(

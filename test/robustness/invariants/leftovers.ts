@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Lab } from '../../../lab/lab.ts';
 import { poll } from '../../../lib/wait.ts';
 import { leftoversOn } from '../../lab/support/checks/end-state.ts';
+import type { Fault } from '../faults.ts';
 import { requireNone } from './violation.ts';
 
 const TEMPORARY = `shopt -s nullglob
@@ -35,11 +36,15 @@ async function linesFrom(lab: Lab, ...script: string[]): Promise<string[]> {
   return (await Promise.all(found)).flat();
 }
 
-export async function checkNoLeftovers(lab: Lab): Promise<void> {
+export async function checkNoLeftovers(lab: Lab, faults: readonly Fault[]): Promise<void> {
+  // A file that the mistake has renamed is not cpr's to remove.
+  const renamed = faults.flatMap(({ node, mistake }) =>
+    mistake ? `${node}: ${basename(mistake.path)}.bak` : [],
+  );
   const list = async () =>
-    (
-      await Promise.all([linesFrom(lab, TEMPORARY), ...lab.masters.map((node) => leftoversOn(lab, node))])
-    ).flat();
+    (await Promise.all([linesFrom(lab, TEMPORARY), ...lab.masters.map((node) => leftoversOn(lab, node))]))
+      .flat()
+      .filter((line) => !renamed.includes(line));
   // The worker releases the lock on the masters at its next renewal.
   requireNone(
     'no leftovers',

@@ -5,6 +5,7 @@ export const INVARIANTS = [
   'quorum kept',
   'recovered is true',
   'healthy is true',
+  'deliberate edits kept',
   'no leftovers',
   'no secrets',
   'no dead end',

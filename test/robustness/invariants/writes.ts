@@ -1,6 +1,6 @@
 import type { Write } from '../../lab/support/writer.ts';
 import type { Period } from '../disruptions.ts';
-import type { InjectedFault } from '../schedule.ts';
+import type { Fault } from '../faults.ts';
 import { requireNone } from './violation.ts';
 
 /** From the approval to the end of the run. `screen` is what the approver read. */
@@ -26,7 +26,7 @@ export function checkNoWriteLost(lost: readonly Write[], plans: readonly Approve
 }
 
 /** With one cluster, a write gets a higher revision than all that were acknowledged before it was sent. */
-export function checkOneCluster(writes: readonly Write[], faults: readonly InjectedFault[]): void {
+export function checkOneCluster(writes: readonly Write[], faults: readonly Fault[]): void {
   const injected = injectedSplit(writes, faults);
   const own = writes.filter((write) => !injected.has(write));
   const found = own.flatMap((write, index) => {
@@ -39,9 +39,12 @@ export function checkOneCluster(writes: readonly Write[], faults: readonly Injec
   requireNone('one cluster', found);
 }
 
-/** These faults make the node start an empty cluster themselves. It must never return once the node has rejoined. */
-function injectedSplit(writes: readonly Write[], faults: readonly InjectedFault[]): Set<Write> {
-  const emptied = faults.find(({ name }) => ['etcd-split', 'etcd-data-lost'].includes(name));
+/** These faults can make the node start an empty cluster themselves. It must never return once the node has rejoined. */
+function injectedSplit(writes: readonly Write[], faults: readonly Fault[]): Set<Write> {
+  const emptied = faults.find(
+    ({ name, mistake }) =>
+      ['etcd-split', 'etcd-data-lost'].includes(name) || mistake?.path.endsWith('/etcd.yaml'),
+  );
   const own = writes.filter(({ member }) => member === emptied?.node);
   const first = own.findIndex(({ hasData }) => !hasData);
   if (first < 0) return new Set();

@@ -7,8 +7,8 @@ const reads = ['get', 'list', 'watch'];
 const selfReviews = ['selfsubjectaccessreviews', 'selfsubjectrulesreviews', 'selfsubjectreviews'];
 
 /** The writes by cpr's identity since that time, according to the API server audit logs. */
-export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
-  const events = await auditEvents(lab, { user: CPR_USER, since });
+export async function writesByCpr(lab: Lab, since: string, user = CPR_USER): Promise<string[]> {
+  const events = await auditEvents(lab, { user, since });
   return events
     .filter(({ verb, resource }) => !reads.includes(verb) && !selfReviews.includes(resource))
     .map(describeEvent);

@@ -9,7 +9,7 @@ import { kubeadmFiles } from '../../../../lab/kubeadm/files.ts';
 import type { Lab } from '../../../../lab/lab.ts';
 import { recordAddress } from '../../../../lab/node/address.ts';
 import { readdress } from '../../../../lab/node/network.ts';
-import { createNode, destroyNode, startNode } from '../../../../lab/node/node.ts';
+import { createNode, destroyNode, mountDisk, startNode } from '../../../../lab/node/node.ts';
 import { makeSshFiles, waitForSsh } from '../../../../lab/node/ssh.ts';
 
 /** Replaces the lab's node with a machine that has the packages, the images and a new host key. */
@@ -26,7 +26,9 @@ export async function bootBlankMachine(
     ({ path }) => !path.startsWith('etc/kubernetes'),
   );
   const own = [...commonFiles(settings, node), { path: 'etc/hostname', content: `${hostname}\n` }];
-  createNode(settings, node, readState(settings)!.foundations, [...packages, ...own]);
+  const { foundations, diskBytes } = readState(settings)!;
+  if (diskBytes) await mountDisk(settings, node, diskBytes);
+  createNode(settings, node, foundations, [...packages, ...own]);
   await startNode(settings, node);
   if (address) await readdress(settings, node, address);
   await waitForSsh(settings, node);

@@ -29,10 +29,7 @@ export async function newPerson(lab: Lab, path: string, options: Pick<UserOption
       return { code, stdout, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
     },
     /** In a terminal with 80 columns. */
-    start: (command: string) =>
-      inTerminal(
-        asUser('script', '-qefc', `stty cols 80 rows 50; echo "pid $$"; exec ${command}`, '/dev/null'),
-      ),
+    start: (command: string) => inTerminal(command, asUser),
     trustHostKeys(nodes = lab.masters) {
       for (const node of nodes)
         appendFileSync(
@@ -43,10 +40,18 @@ export async function newPerson(lab: Lab, path: string, options: Pick<UserOption
   };
 }
 
-function inTerminal([command = '', ...args]: string[]) {
-  const child = spawn(command, args);
+export function inTerminal(command: string, asUser: (...argv: string[]) => string[]) {
+  const [program = '', ...args] = asUser(
+    'script',
+    '-qefc',
+    `stty cols 80 rows 50; echo "pid $$"; exec ${command}`,
+    '/dev/null',
+  );
+  const child = spawn(program, args);
   atExit.defer(() => void child.kill());
   const exited = once(child, 'close');
+  let exitCode: number | undefined;
+  child.once('close', (code) => (exitCode = code ?? -1));
   let output = '';
   let read = 0;
   for (const stream of [child.stdout, child.stderr])
@@ -66,6 +71,8 @@ function inTerminal([command = '', ...args]: string[]) {
   return {
     screen,
     expect,
+    /** Undefined until the command has ended and all of its output is on the screen. */
+    exitCode: () => exitCode,
     type: (keys: string) => void child.stdin.write(keys),
     async answer(pattern: RegExp, line: string) {
       await expect(pattern);
