@@ -45,13 +45,19 @@ export abstract class Operator<Own extends Session> {
   async restoreHealth(): Promise<void> {
     const { patienceMs = PATIENCE_MS } = this.round;
     let progressAt = Date.now();
-    while (Date.now() - progressAt < patienceMs && this.actions.length < MAX_ACTIONS) {
+    while (Date.now() - progressAt < patienceMs && !this.#isInVain()) {
       const result = await this.attempt();
       if (result === 'healthy') return;
       if (result === 'progress') progressAt = Date.now();
       else await sleep(3000, this.session.signal);
     }
     throw new Violation('no dead end', await this.lastScreen());
+  }
+
+  /** A repair that stops halfway takes minutes, so it is not tried until the limit on actions is reached. */
+  #isInVain(): boolean {
+    const stopped = this.actions.filter((action) => action.includes(' refused'));
+    return this.actions.length >= MAX_ACTIONS || stopped.length > MAX_RETRIES;
   }
 
   /** The causes that need attention, from the output of `cpr diagnose -o json`. */

@@ -154,7 +154,9 @@ export class RescueOperator extends Operator<Rescue> {
   async #followDiagnosis(): Promise<void> {
     const { sh, host } = this.session;
     const { stdout } = await sh(`cpr diagnose ssh://${host()} -o json`);
-    for (const cause of this.causesIn(stdout))
-      if ('page' in cause.remedy && (await this.followFinding(cause))) return;
+    for (const cause of this.causesIn(stdout).filter(({ remedy }) => 'page' in remedy)) {
+      this.#flags = replaceFlags(cause.fix ?? '', this.round.faults);
+      if (this.#flags || (await this.followFinding(cause))) return;
+    }
   }
 }
