@@ -30,12 +30,18 @@ export function saveLines(
 
 export async function saveHistories(
   directory: string,
-  { workflow }: Client,
+  { workflow, workflowService }: Client,
   replacer?: Replacer,
 ): Promise<void> {
-  for await (const { workflowId, runId, type } of workflow.list()) {
+  // `workflow.list` would fail to decode the encrypted memos of a rescue.
+  const { executions } = await workflowService.listWorkflowExecutions({
+    namespace: 'default',
+    pageSize: 1000,
+  });
+  for (const { execution, type } of executions) {
+    const [workflowId, runId] = [execution!.workflowId!, execution!.runId!];
     const { events } = await workflow.getHandle(workflowId, runId).fetchHistory();
-    await saveLines(directory, `history-${runId}-${type}.jsonl`, events ?? [], replacer);
+    await saveLines(directory, `history-${runId}-${type!.name}.jsonl`, events ?? [], replacer);
   }
 }
 

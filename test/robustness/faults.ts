@@ -34,7 +34,10 @@ async function makeHarmfulMistake(
   { lab, signal, log }: Session,
   { node, seed = 0 }: InjectedFault,
 ): Promise<Mistake> {
-  const files = (await filesOf(lab, node)).filter(({ text }) => text?.startsWith('-----BEGIN') === false);
+  // No program on the master reads an administrator's kubeconfig, so a mistake there would only cost time.
+  const files = (await filesOf(lab, node)).filter(
+    ({ path, text }) => text?.startsWith('-----BEGIN') === false && !path.endsWith('admin.conf'),
+  );
   for (let count = 0; count < MAX_MISTAKES; count++) {
     signal.throwIfAborted();
     const mistake = drawMistake(files, seed + count);
