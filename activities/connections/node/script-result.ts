@@ -31,7 +31,8 @@ export interface Marker {
  */
 export function readResult(output: string, marker: Marker): ScriptResult {
   const call = `${marker.runId} ${marker.step} ${marker.nonce}`;
-  const lines = output.split('\n').map((line) => line.replace(/\r$/, ''));
+  // A line without its newline was cut off, and what remains of a result can still be valid.
+  const lines = output.split(/\r?\n/).slice(0, -1);
   const prefix = `@@cpr-result ${call} `;
   const [first, duplicate] = lines.filter((line) => line.startsWith(prefix));
   if (first === undefined)
