@@ -15,7 +15,7 @@ import { mapReading } from '../cluster/control-plane/readings.ts';
 import { parseView, requireKnown, responsesIn } from '../cluster/etcd/parse/member-view.ts';
 import { verbatim } from '../common/redact.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
+import { count, isoTime, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 
 /** Parses the output of `survey-etcd.sh`. Throws on a missing or invalid value, so partial output is never used. */
 export function parseNodeState(values: Values, masters: string[], nowMs: number): EtcdNodeState {
@@ -23,12 +23,12 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
   const numbered = (kind: string) =>
     Object.keys(values)
       .filter((key) => key.startsWith(`${kind}.`))
-      .map((key) => parseFacts(requireValue(values, key)));
+      .map((key) => requireValue(values, key));
   // The writes of an empty cluster say nothing about when the real one lost quorum.
   const isEmpty = values['empty'] === 'yes';
   const lastWriteAt = !isEmpty && isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
   return {
-    bootedAt: new Date(nowMs - 1000 * count(requireValue(values, 'uptime'), 'uptime')).toISOString(),
+    bootedAt: isoTime(nowMs - 1000 * count(requireValue(values, 'uptime'), 'uptime'), 'uptime'),
     kubeletRuns: is('kubelet'),
     unmounted: is('unmounted'),
     listening: is('listening'),
@@ -40,8 +40,8 @@ export function parseNodeState(values: Values, masters: string[], nowMs: number)
     ...(isEmpty ? { leadsEmptyCluster: true } : parseMemberStatus(values)),
     ...parsePeers(requireValue(values, 'peers'), masters),
     ...parseManifest(values),
-    directories: numbered('directory').map(directoryOf),
-    snapshots: numbered('snapshot').map(snapshotOf),
+    directories: numbered('directory').map(parseDirectory),
+    snapshots: numbered('snapshot').map(parseFacts).map(snapshotOf),
     ...(lastWriteAt && { lastWriteAt }),
     ...parsePreflight(values),
   };
@@ -97,7 +97,7 @@ function oneOf<const Choice extends string>(text: string, choices: Choice[]): Ch
 }
 
 function isoTimestamp(seconds: number): string | undefined {
-  return seconds > 0 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
+  return seconds > 0 ? isoTime(Math.floor(seconds) * 1000, 'the last write') : undefined;
 }
 
 /** A member that is stopped, or was started without quorum, does not respond. Any other failure proves nothing. */
@@ -117,6 +117,14 @@ function parseMemberStatus(values: Values): Pick<EtcdNodeState, 'answer' | 'prob
 
 type Facts = ReturnType<typeof parseFacts>;
 
+/** The numbers that come from the database, and those from the WAL. */
+const numbersByFile = [
+  ['revision', 'applied'],
+  ['term', 'index', 'commit', 'snapshotTerm', 'snapshotIndex'],
+];
+/** No cluster counts this far, so awk has read such a number from damaged bytes. */
+const overflow = /^(?:\d{16,}|[-+]?(?:inf|nan))$/;
+
 /** Parses `name value` lines. Truncated output is rejected, because it would make valid data look unreadable. */
 function parseFacts(text: string) {
   const all = (name: string) =>
@@ -125,7 +133,12 @@ function parseFacts(text: string) {
       .map((line) => line.slice(name.length + 1));
   const first = (name: string) => verbatim(all(name)[0] ?? '');
   if (first('end') !== 'yes') throw new Error(`${first('path')} was not read completely`);
-  return { all, first, number: (name: string) => count(first(name) || '0', name) };
+  // A damaged file counts as unreadable. An error would also hide the master's other data and its snapshots.
+  const damaged = numbersByFile
+    .filter((names) => names.some((name) => overflow.test(all(name)[0] ?? '')))
+    .flat();
+  const number = (name: string) => (damaged.includes(name) ? 0 : count(first(name) || '0', name));
+  return { all, first, number };
 }
 
 function fileOf({ all, first, number }: Facts) {
@@ -152,7 +165,8 @@ function isOfEmptyCluster({ first, number }: Facts): boolean {
   return first('empty') === 'yes' && number('revision') > 0;
 }
 
-function directoryOf(facts: Facts): Directory {
+export function parseDirectory(text: string): Directory {
+  const facts = parseFacts(text);
   const { all, first, number } = facts;
   if (isOfEmptyCluster(facts)) return { path: first('path'), bytes: number('bytes'), empty: true };
   const log = logOf(facts);

@@ -1,3 +1,5 @@
+import type { z } from 'zod';
+import { tryParseJson } from '../../../domain/approvals/input.ts';
 import { redact } from '../../common/redact.ts';
 
 /** The result of a node script, by key. A value may contain any bytes. */
@@ -26,6 +28,19 @@ export function time(text: string, key: string): string {
   const ms = Date.parse(text);
   if (Number.isNaN(ms)) throw new Error(`${key}: expected a time, got '${redact(text, 40)}'`);
   return new Date(ms).toISOString();
+}
+
+/** Converts milliseconds since the epoch to ISO 8601. */
+export function isoTime(ms: number, key: string): string {
+  const date = new Date(ms);
+  if (Number.isNaN(date.getTime())) throw new Error(`${key}: not a valid time`);
+  return date.toISOString();
+}
+
+export function json<T>(text: string, key: string, schema: z.ZodType<T>): T {
+  const parsed = schema.safeParse(tryParseJson(text));
+  if (!parsed.success) throw new Error(`${key}: the JSON is truncated or has an unexpected form`);
+  return parsed.data;
 }
 
 /** The non-empty lines. */

@@ -60,6 +60,7 @@ describe('inspecting a master', { concurrency: 4 }, () => {
   const revision77 = databaseWithKey(revisionKey(77));
 
   const torn = Buffer.concat([entry(2, 6).subarray(0, 10), Buffer.alloc(512)]);
+  const tooLong = entry(2, 6).fill(4, 1, 2);
   for (const [title, records, index, isUnknown] of [
     ['an entry without a type, as etcd 3.7 writes it', [frame(2, [16, 2, 24, 6])], 6],
     ['reordered and new fields', [frame(2, [24, 6, 74, 1, 255, 16, 2, 80, 1])], 6],
@@ -67,6 +68,8 @@ describe('inspecting a master', { concurrency: 4 }, () => {
     ['a snapshot from the leader', [frame(5, [8, 90, 16, 3])], 90],
     ['garbage before later entries', [Buffer.alloc(64, 0xa7), entry(2, 9)], undefined],
     ['a field that overruns its record', [frame(2, [16, 2, 24, 6, 34, 99]), entry(2, 9)], undefined],
+    ['a frame length that points to the zeros at its end', [tooLong, entry(2, 7)], undefined],
+    ['a term beyond any real one', [frame(2, [16, ...Buffer.alloc(9, 0xff), 1, 24, 6])], undefined],
     ['a new record type', [frame(6, []), entry(2, 9)], undefined, true],
     ['an entry without an index', [frame(2, [16, 2, 40, 6])], undefined, true],
   ] as const)
@@ -98,6 +101,8 @@ describe('inspecting a master', { concurrency: 4 }, () => {
     assert.ok((await read({ format: 3 })).unknownFormat);
     const ahead = await read({ buckets: { meta: [['consistent_index', revisionKey(6).subarray(0, 8)]] } });
     assert.deepEqual([ahead.database?.revision, ahead.log], [77, undefined]);
+    const damaged = await read({ buckets: { meta: [['consistent_index', Buffer.alloc(8, 0xff)]] } });
+    assert.deepEqual([damaged.database, damaged.log?.index], [undefined, 5]);
   });
 
   it('finds a database stale only if etcd would start from a later Raft snapshot', async (t) => {

@@ -170,7 +170,7 @@ etcd_files::database_facts() {
 # (4), snapshot (5). Fields are found by number, because etcd versions differ in which ones they omit. The fact `wal`
 # is:
 #   ok: read to its end. After a crash, the last record may be incomplete.
-#   damaged: a record is not valid protobuf.
+#   damaged: a record is not valid protobuf, or does not fill its frame.
 #   unknown: a record is valid but not understood, or the file could not be read.
 read -r -d '' WAL_AWK <<'AWK' || :
 function stop(reason) {
@@ -227,9 +227,12 @@ BEGIN {
         cursor = frame + 8
         limit = cursor + record_size
         after = limit + byte(frame + 7) % 8
+        end = limit
         read_fields(3)
         type = field[1]
         if (type < 1 || type > 5) stop("unknown")
+        # With a wrong length, the zeros at the end of the file would pass for the end of the log.
+        if (limit != end || after % 8) stop(byte(cursor - 1) ? "damaged" : "")
         read_fields(-1, type == 1)
         if (type == 1) {
             member = field[1]
