@@ -89,7 +89,7 @@ function parseAccess(values: Values): Pick<HostState, 'ports' | 'listening' | 'b
 
 function parsePorts(written: string | undefined): typeof controlPlanePorts {
   if (written === undefined) return controlPlanePorts;
-  const [, client, peer, api] = /^(\d+) (\d+) (\d+)$/.exec(written) ?? [];
+  const [, client, peer, api] = /^(\d{1,5}) (\d{1,5}) (\d{1,5})$/.exec(written) ?? [];
   if (!client || !peer || !api)
     throw new Error(`ports: expected three numbers, got '${redact(written, 60)}'`);
   return {
@@ -105,7 +105,7 @@ function parseFileSystems(values: Values): FileSystem[] {
   const byId = new Map<string, FileSystem>();
   for (const key of numbered(values, 'disk')) {
     const line = requireValue(values, key);
-    if (!/^\S+(?: \d+){4} \//.test(line))
+    if (!/^\S+(?: \d{1,20}){4} \//.test(line))
       throw new Error(`${key}: expected sizes and a path, got '${redact(line, 100)}'`);
     const [id = '', ...fields] = line.split(' ');
     const [totalBytes = 0, freeBytes = 0, totalInodes = 0, freeInodes = 0] = fields.map(Number);
@@ -127,7 +127,7 @@ function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' 
       [pattern.exec(line)?.slice(1)].filter((one) => one !== undefined),
     );
   const largest = [
-    ...fieldsOf('files', /^(\d+) (\d+) (.*)/).map(([bytes, count, path = '']) => {
+    ...fieldsOf('files', /^(\d{1,20}) (\d+) (.*)/).map(([bytes, count, path = '']) => {
       const inFiles = count === '1' ? '' : ` in ${count} files`;
       return `${redact(path, 120)} (${sizeOf(Number(bytes))}${inFiles})`;
     }),
@@ -135,7 +135,7 @@ function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' 
       ([count, path = '']) => `${redact(path, 120)} (${count} files)`,
     ),
   ].join(', ');
-  const removable = fieldsOf('removable', /^(\d+) (\/[\w./@:+%~-]{1,300}|sha256:[\da-f]{64})$/).map(
+  const removable = fieldsOf('removable', /^(\d{1,20}) (\/[\w./@:+%~-]{1,300}|sha256:[\da-f]{64})$/).map(
     ([bytes, path = '']) => ({
       path,
       bytes: Number(bytes),
@@ -145,7 +145,8 @@ function parseContents(values: Values, key: string): Pick<FileSystem, 'largest' 
 }
 
 function parseMemory(meminfo: string): Pick<HostState, 'memory'> {
-  const bytesOf = (name: string) => 1024 * Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(meminfo)?.[1]);
+  const bytesOf = (name: string) =>
+    1024 * Number(new RegExp(`^${name}: +(\\d{1,15}) kB`, 'm').exec(meminfo)?.[1]);
   const [totalBytes, availableBytes] = [bytesOf('MemTotal'), bytesOf('MemAvailable')];
   return Number.isNaN(totalBytes + availableBytes) ? {} : { memory: { totalBytes, availableBytes } };
 }

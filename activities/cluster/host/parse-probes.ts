@@ -9,7 +9,7 @@ import {
 import { raised } from '../../../lib/time-limits.ts';
 import { redact, verbatim } from '../../common/redact.ts';
 import { fieldsIn } from '../../connections/api/kubernetes-errors.ts';
-import { numbered, requireValue, type Values } from '../../connections/node/script-values.ts';
+import { count, numbered, requireValue, type Values } from '../../connections/node/script-values.ts';
 
 type Probes = Pick<
   HostState,
@@ -47,8 +47,11 @@ interface ProbeResponse {
 const curlExit = { refused: 7, timedOut: 28, tls: [35, 51, 56, 60] };
 
 function responseOf(values: Values, key: string): ProbeResponse {
-  const [status = 0, exit = 0] = requireValue(values, `${key}.code`).split(' exit ').map(Number);
-  return { status, exit, body: values[`${key}.body`] ?? '' };
+  const code = requireValue(values, `${key}.code`);
+  const [, status, exit] = /^(\d{3}) exit (\d{1,3})$/.exec(code) ?? [];
+  if (status === undefined)
+    throw new Error(`${key}.code: expected an HTTP status, got '${redact(code, 40)}'`);
+  return { status: Number(status), exit: Number(exit), body: values[`${key}.body`] ?? '' };
 }
 
 function failingChecksIn(body: string): string[] {
@@ -114,7 +117,7 @@ function admissionOf(namespace: string, { status, exit, body }: ProbeResponse): 
 /** A retry prints curl's error, then the HTTP status and the time until TCP connected, which is zero if it did not. */
 function parseConnection(values: Values, key: string): Connection {
   const [name = '', port = ''] = requireValue(values, key).split(' ');
-  const target = { to: verbatim(name, 253), port: Number(port) };
+  const target = { to: verbatim(name, 253), port: count(port, key) };
   const retry = values[`${key}.retry`] ?? '';
   const [, exit, error = ''] = /^curl: \((\d+)\) (.*)/m.exec(retry) ?? [];
   const [, connectSeconds] = /^000 ([\d.]+)/m.exec(retry) ?? [];

@@ -14,6 +14,8 @@ import { ifDefined } from '../../../domain/if-defined.ts';
 import { redact, verbatim } from '../../common/redact.ts';
 import {
   epochMs,
+  isoTime,
+  json,
   linesOf,
   numbered,
   requireValue,
@@ -78,7 +80,11 @@ const containerSchema = z.object({
 });
 
 function parseContainer(line: string, exits: Map<string, Exit>): ContainerState {
-  const { namespace, pod, name, state, created, restarts, exited } = containerSchema.parse(JSON.parse(line));
+  const { namespace, pod, name, state, created, restarts, exited } = json(
+    line,
+    'containers',
+    containerSchema,
+  );
   const lastExit = exits.get(exited ?? '');
   const running = state === 'CONTAINER_RUNNING';
   return {
@@ -87,7 +93,7 @@ function parseContainer(line: string, exits: Map<string, Exit>): ContainerState 
     name: verbatim(name),
     running,
     restarts,
-    ...(running && { startedAt: new Date(created * 1000).toISOString() }),
+    ...(running && { startedAt: isoTime(created * 1000, 'containers') }),
     ...(lastExit && { lastExit }),
   };
 }
@@ -112,9 +118,7 @@ const exitSchema = z.object({
 /** By container ID. */
 function parseExits(values: Values): Map<string, Exit> {
   const exits = numbered(values, 'exit').map((key): [string, Exit] => {
-    const { id, exitCode, reason, message, finishedAt } = exitSchema.parse(
-      JSON.parse(requireValue(values, key)),
-    );
+    const { id, exitCode, reason, message, finishedAt } = json(requireValue(values, key), key, exitSchema);
     const log = linesOf(values[`${key}.log`] ?? '').map((line) => splitTimestamp(line).text);
     // The runtime's own message explains a container that never started.
     const error = exitErrorIn(log) ?? redact(message ?? '', 600);

@@ -10,7 +10,8 @@ export interface JournalLine {
 
 export function parseJournal(journal: string): JournalLine[] {
   return linesOf(journal).flatMap((line) => {
-    const [, seconds, from = '', text = ''] = /^(\d+\.\d+) \S+ ([^\s[:]+)(?:\[\d+\])?: (.*)/.exec(line) ?? [];
+    const [, seconds, from = '', text = ''] =
+      /^(\d{1,12}\.\d+) \S+ ([^\s[:]+)(?:\[\d+\])?: (.*)/.exec(line) ?? [];
     return seconds === undefined ? [] : { atMs: Math.floor(Number(seconds) * 1000), from, text };
   });
 }

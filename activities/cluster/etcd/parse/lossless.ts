@@ -6,9 +6,13 @@ type Reviver = (this: unknown, key: string, value: unknown, context?: { source?:
 const keepDigits: Reviver = (_, value, context) =>
   typeof value === 'number' ? (context?.source ?? '') : value;
 
-/** etcd IDs are 64-bit numbers, which lose precision in JavaScript. Throws a SyntaxError on invalid JSON. */
+/** etcd IDs are 64-bit numbers, which lose precision in JavaScript. Throws on invalid JSON. */
 export function parseLossless(text: string): Lossless {
-  return JSON.parse(withoutLogLines(text), keepDigits) as Lossless;
+  try {
+    return JSON.parse(withoutLogLines(text), keepDigits) as Lossless;
+  } catch (cause) {
+    throw new Error('the response of etcd is truncated or is not JSON', { cause });
+  }
 }
 
 export function listIn(value: Lossless | undefined): Lossless[] | undefined {

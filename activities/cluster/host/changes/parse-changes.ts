@@ -9,7 +9,13 @@ import type {
 import { components } from '../../../../domain/cluster/host/programs.ts';
 import { messageOf } from '../../../../domain/text.ts';
 import { redact } from '../../../common/redact.ts';
-import { epochMs, linesOf, requireValue, type Values } from '../../../connections/node/script-values.ts';
+import {
+  epochMs,
+  isoTime,
+  linesOf,
+  requireValue,
+  type Values,
+} from '../../../connections/node/script-values.ts';
 import { compareFiles } from './compare-files.ts';
 import { hostPathOf, settingsOf } from './manifest-settings.ts';
 import { parsePackages } from './packages.ts';
@@ -101,8 +107,9 @@ function parseMachineConfig(text: string, sinceMs: number): PackageChange[] {
 function recordOf(name: string, damage: string, facts: MachineFacts): ConfigurationRecord {
   if (damage) return { state: 'damaged', why: redact(damage) };
   if (!name) return { state: 'absent' };
-  const [, number, seconds = NaN] = name.split('-').map(Number);
-  return { state: 'present', generation: String(number), at: new Date(seconds * 1000).toISOString(), facts };
+  const [, number, seconds] = /^\w+-(\d{1,15})-(\d+)/.exec(name) ?? [];
+  const at = isoTime(Number(seconds) * 1000, 'changes.generation');
+  return { state: 'present', generation: String(Number(number)), at, facts };
 }
 
 /**

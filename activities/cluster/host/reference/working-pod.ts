@@ -1,4 +1,5 @@
-import { parse, parseDocument, stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
+import { z } from 'zod';
 import type { Difference } from '../../../../domain/cluster/host/differences.ts';
 import { type Edit, keyOf } from './edits.ts';
 import { purposeOf } from './protected-settings.ts';
@@ -12,12 +13,31 @@ interface Manifest {
   spec: { containers: [Container]; volumes: WorkingPod['volumes'] };
 }
 
+const named = z.array(z.object({ name: z.string() }));
+const containerSchema = z.object({
+  image: z.string(),
+  command: z.array(z.string()),
+  env: named.optional(),
+  volumeMounts: named.optional(),
+});
+const manifestSchema = z.object({
+  spec: z.object({ containers: z.tuple([containerSchema], z.unknown()), volumes: named }),
+});
+
+function parseGenerated(text: string): Manifest {
+  const document = parseDocument(text, { version: '1.1' });
+  const manifest: unknown = document.errors.length === 0 && document.toJS();
+  if (!manifestSchema.safeParse(manifest).success)
+    throw new Error('a manifest that kubeadm generated is truncated or invalid');
+  return manifest as Manifest;
+}
+
 /**
  * Adds the settings that the last working pod had, and that the current file has lost, to kubeadm's manifest. A
  * regenerated manifest then keeps a manually added flag, and a mistake in such a flag can be corrected.
  */
 export function withLostSettings(generated: string, pod: WorkingPod, current: string): string {
-  const manifest = parse(generated, { version: '1.1' }) as Manifest;
+  const manifest = parseGenerated(generated);
   const before = JSON.stringify(manifest);
   const { spec } = manifest;
   const [container] = spec.containers;
@@ -43,7 +63,7 @@ export function withLostSettings(generated: string, pod: WorkingPod, current: st
  * volumes.
  */
 export function asUpgraded(pod: WorkingPod, generated: string): WorkingPod {
-  const [{ image, command }] = (parse(generated, { version: '1.1' }) as Manifest).spec.containers;
+  const [{ image, command }] = parseGenerated(generated).spec.containers;
   const known = new Set(command.map(keyOf));
   const added = pod.command.filter((word) => !known.has(keyOf(word)) && purposeOf(keyOf(word)));
   const volumeMounts = pod.volumeMounts.filter(({ mountPath }) =>

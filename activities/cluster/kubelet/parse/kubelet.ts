@@ -16,6 +16,7 @@ import { redact, verbatim } from '../../../common/redact.ts';
 import {
   count,
   hash,
+  isoTime,
   linesOf,
   requireValue,
   time,
@@ -146,7 +147,7 @@ export function parseUnit(text: string): KubeletUnit {
 /** Converts `Sun 2026-11-22 20:31:08 UTC` to ISO 8601. Undefined for a unit that has never started. */
 export function parseSystemdTime(text: string): string | undefined {
   const [, day, clock] = /^\w{3} (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(text.trim()) ?? [];
-  return day === undefined ? undefined : new Date(`${day}T${clock}Z`).toISOString();
+  return day === undefined ? undefined : time(`${day}T${clock}Z`, 'unit');
 }
 
 export function parseClientCertificate(values: Values): ClientCertificate {
@@ -211,7 +212,7 @@ function parseBootstrap(values: Values): BootstrapFile {
       accepted === 'yes' || accepted === 'rejected' || accepted === 'forbidden' ? accepted : 'unknown',
     detail: redact(values['acceptedDetail'] ?? '', 200),
     ...(subject === '' ? {} : { tokenSubject: verbatim(subject) }),
-    ...(expires === '' ? {} : { tokenExpiresAt: new Date(count(expires, 'exp') * 1000).toISOString() }),
+    ...(expires === '' ? {} : { tokenExpiresAt: isoTime(count(expires, 'exp') * 1000, 'exp') }),
   };
 }
 

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { KubeletEvidence, StaticPodManifest } from '../../../../domain/cluster/observation.ts';
 import { ifDefined } from '../../../../domain/if-defined.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
-import type { Values } from '../../../connections/node/script-values.ts';
+import { json, type Values } from '../../../connections/node/script-values.ts';
 import { podDigest } from './pod-digest.ts';
 
 /** Only their operators write these manifests. The machine-config operator rewrites its own on every update. */
@@ -17,13 +17,15 @@ const controlPlanePods = new Set([
 
 type Pod = Pick<StaticPodManifest, 'namespace' | 'podName' | 'etcdQuotaBytes'>;
 
-interface Sandbox {
-  namespace?: string;
-  name?: string;
-  state?: string;
-  createdAt?: string | number;
-  hash?: string;
-}
+const sandboxSchema = z.object({
+  namespace: z.string(),
+  name: z.string(),
+  state: z.string().nullish(),
+  createdAt: z.union([z.string().regex(/^\d+$/), z.number()]).nullish(),
+  hash: z.string().nullish(),
+});
+
+type Sandbox = z.output<typeof sandboxSchema>;
 
 /**
  * Parses the node's static pod manifests, each with the hash of its running sandbox, and static pods that run without a
@@ -47,13 +49,13 @@ export function parseManifests(
       file: redact(field('file'), 200),
       sha256: verbatim(field('sha256'), 64),
       ...pod,
-      ...(running?.hash === undefined ? {} : { runningHash: verbatim(running.hash, 100) }),
+      ...(typeof running?.hash === 'string' && { runningHash: verbatim(running.hash, 100) }),
       ...(running && isNewer(pod.podName, field('changed'), running) ? { writtenSince: true } : {}),
     });
   }
   const orphanPods = ready
     .filter((sandbox) => !manifests.some((manifest) => runs(sandbox, manifest)))
-    .map(({ namespace = '', name = '' }) => ({ namespace: verbatim(namespace), name: verbatim(name) }));
+    .map(({ namespace, name }) => ({ namespace: verbatim(namespace), name: verbatim(name) }));
   return { manifests, orphanPods, runtime };
 }
 
@@ -118,9 +120,7 @@ function parsePod(text: string): Pod {
 /** Throws for invalid output, because treating it as "no sandboxes" would make every static pod appear dead. */
 function parseSandboxes(text: string | undefined, failed = 'no reason'): Sandbox[] {
   if (text === undefined) throw new Error(`pods: crictl failed: ${redact(failed, 200)}`);
-  const sandboxes: unknown = JSON.parse(text);
-  if (!Array.isArray(sandboxes)) throw new Error('pods: expected a list from crictl');
-  return sandboxes as Sandbox[];
+  return json(text, 'pods', z.array(sandboxSchema));
 }
 
 function newestFirst(left: Sandbox, right: Sandbox): number {
