@@ -109,8 +109,21 @@ export function parseInventory(
 }
 
 export function readSource(text: string, file: string): Source {
+  try {
+    return parseSource(text, file);
+  } catch (error) {
+    // The YAML library recurses without a limit, both in its parser and when it walks a document.
+    if (!(error instanceof RangeError)) throw error;
+    throw new InventoryError(
+      `${file}: invalid YAML: it is nested too deeply. Check the path and the brackets.`,
+    );
+  }
+}
+
+function parseSource(text: string, file: string): Source {
   const lines = new LineCounter();
   const document = parseYaml(text, lines);
+  if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) throw new RangeError();
   if (document.errors.length > 0) {
     const problems = document.errors.map(({ pos, message }) => {
       return { line: lines.linePos(pos[0]).line, path: '', sentence: `invalid YAML: ${message}` };
@@ -123,6 +136,7 @@ export function readSource(text: string, file: string): Source {
     const written = valuesOf(document);
     return { document, lines, written, merged: applyDefaults(written) };
   } catch (error) {
+    if (error instanceof RangeError) throw error;
     throw inventoryError(file, [aliasProblem(document, lines, error as Error)]);
   }
 }

@@ -150,6 +150,8 @@ function describeMangling(value: string): string | undefined {
   const got = `got '${value.slice(0, 24)}'`;
   if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file as UTF-8`;
   if (curlyQuote.test(value.charAt(0))) return `expected straight quotes or none, ${got}`;
+  // Zod drops this key from a map without reporting it.
+  if (value === '__proto__') return `expected another name, ${got}`;
   return undefined;
 }
 
