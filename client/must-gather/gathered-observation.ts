@@ -1,8 +1,10 @@
+import { z } from 'zod';
 import { fieldsOf } from '../../domain/approvals/input.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
 import type { OpenWork } from '../../domain/diagnosis/definition.ts';
+import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { isNodeName } from './node-name.ts';
 
 /** All inputs of a diagnosis, saved in a cpr-specific file alongside the standard must-gather files. */
@@ -27,4 +29,26 @@ export function parseGatheredObservation(text: string): GatheredObservation {
     throw new Error('not a cpr observation file');
   // The reader validates the remaining fields by running a diagnosis before it relies on them.
   return gathered as unknown as GatheredObservation;
+}
+
+const evidence = z.array(z.object({ fact: z.string(), source: z.string() }));
+const text = z.string().optional();
+const texts = z.array(z.string()).optional();
+const printable = z.object({
+  sentence: z.string(),
+  node: text,
+  headline: text,
+  fix: text,
+  commandsOn: text,
+  evidence,
+  errors: evidence.optional(),
+  commands: texts,
+  ruledOut: texts,
+  consequences: texts,
+  working: texts,
+});
+
+/** A diagnosis copies some fields of an observation without reading them. Throws if one of those is not text. */
+export function requirePrintable(findings: Finding[]): void {
+  z.array(printable).parse(findings);
 }

@@ -7,6 +7,7 @@ import {
   type GatheredObservation,
   observationFile,
   parseGatheredObservation,
+  requirePrintable,
 } from './gathered-observation.ts';
 import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
@@ -45,7 +46,9 @@ function observationIn(collected: Collected, damaged: ReadHooks['damaged']): Gat
     if (collected.look !== undefined) {
       const gathered = parseGatheredObservation(collected.look);
       // A file that was edited or written by another version may lack fields that a diagnosis needs.
-      gapsIn(gathered, diagnose(gathered.observation, gathered.open, gathered.etcd));
+      const findings = diagnose(gathered.observation, gathered.open, gathered.etcd);
+      gapsIn(gathered, findings);
+      requirePrintable(findings);
       return gathered;
     }
   } catch {

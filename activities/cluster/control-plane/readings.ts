@@ -18,8 +18,15 @@ export function parsedReading<T>(parse: () => T, source: string): Reading<T> {
   try {
     return known(parse(), source);
   } catch (error) {
-    return unreadable(error, source);
+    return { ...unreadable(error, source), why: whyUnparsable(error) };
   }
+}
+
+/** Most parsers trust the types of an object's fields. The JavaScript error that a wrong one causes helps nobody. */
+export function whyUnparsable(error: unknown): string {
+  if (error instanceof SyntaxError) return 'the JSON is truncated or invalid';
+  const isInternal = error instanceof TypeError || error instanceof RangeError;
+  return isInternal ? 'a field has an unexpected type or value' : messageOf(error);
 }
 
 export function unreadable(error: unknown, source: string): Unknown {

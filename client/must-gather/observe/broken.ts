@@ -6,6 +6,7 @@ import {
   parseOperatorPods,
   parsePendingCsrs,
 } from '../../../activities/cluster/control-plane/parse/objects.ts';
+import { whyUnparsable } from '../../../activities/cluster/control-plane/readings.ts';
 import {
   parseEtcdPod,
   parseMachine,
@@ -18,7 +19,6 @@ import {
   parseStaticPodOperator,
 } from '../../../activities/cluster/platform/parse-operators.ts';
 import { parsePool, parseRemediators } from '../../../activities/cluster/platform/parse-platform.ts';
-import { messageOf } from '../../../activities/common/failure.ts';
 import type { Collected } from '../read/collect.ts';
 import type { KubernetesObject } from '../read/objects/objects.ts';
 import type { Kind, Objects } from './objects.ts';
@@ -32,7 +32,7 @@ export function dropBroken(collected: Collected, damaged: (what: string) => void
         parse(object);
       } catch (error) {
         objects.delete(key);
-        damaged(`${kind} ${object.metadata?.name}: ${messageOf(error)}`);
+        damaged(`${kind} ${object.metadata?.name}: ${whyUnparsable(error)}`);
       }
     }
   }

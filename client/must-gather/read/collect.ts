@@ -1,4 +1,4 @@
-import { messageOf } from '../../../activities/common/failure.ts';
+import { whyUnparsable } from '../../../activities/cluster/control-plane/readings.ts';
 import type { EventObject } from '../../../activities/connections/objects/objects.ts';
 import { fieldsOf } from '../../../domain/approvals/input.ts';
 import type { Alert } from '../../../domain/cluster/functions.ts';
@@ -75,7 +75,7 @@ export async function collect(
     try {
       await collectEntry(found, entry, place);
     } catch (error) {
-      damaged(`${entry.path}: ${messageOf(error)}`);
+      damaged(`${entry.path}: ${whyUnparsable(error)}`);
     }
   }
   return found;

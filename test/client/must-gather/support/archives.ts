@@ -41,9 +41,9 @@ export function inDirectory(t: TestContext, files: Files): string {
   return directory;
 }
 
-export async function tarOf(files: Files): Promise<Buffer> {
+export async function tarOf(files: Files, mtime = new Date()): Promise<Buffer> {
   const archive = pack();
-  for (const [name, text] of files) archive.entry({ name }, text);
+  for (const [name, text] of files) archive.entry({ name, mtime }, text);
   archive.finalize();
   const chunks: Buffer[] = [];
   for await (const chunk of archive) chunks.push(chunk as Buffer);
