@@ -47,7 +47,7 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'activities',
-    description: 'activities on fake APIs and fake nodes',
+    description: 'activities on fake APIs and fake nodes, and fuzzed parsers',
     suites: [
       suite('activities/{cluster/etcd,etcd-quorum-restore,etcd-recovery}/**/*', 'client/rescue/*'),
       suite(
@@ -55,6 +55,7 @@ export const TIERS: readonly Tier[] = [
         'activities/cluster/!(etcd|kubelet)/**/*',
         'activities/!(access|cluster|shell|simulator|etcd-*|kubelet-*)/**/*',
       ),
+      suite('fuzz/*'),
     ],
     run: inParallel,
   },
