@@ -50,8 +50,8 @@ fuzz('a damaged inventory is refused, or read without losing a name', 60, async 
   assertNoInternalError(inventory);
   const source = valuesOf(parseYaml(text));
   for (const path of namedMaps) {
-    const [expected, found] = [source, inventory].map((from) => Object.keys(valueAt(from, path) ?? {}));
-    assert.equal(found!.length, expected!.length, `an entry of ${path.join('.')} was dropped`);
+    const count = (from: unknown): number => Object.keys(valueAt(from, path) ?? {}).length;
+    assert.equal(count(inventory), count(source), `an entry of ${path.join('.')} was dropped`);
   }
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { before, type TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { parseHost, parseFreeSpace } from '../../activities/cluster/etcd/parse/host.ts';
+import { parseFreeSpace, parseHost } from '../../activities/cluster/etcd/parse/host.ts';
 import { parsePodOnNode } from '../../activities/cluster/etcd/parse/master.ts';
 import { parseView } from '../../activities/cluster/etcd/parse/member-view.ts';
 import { observeHost } from '../../activities/cluster/host/observe-host.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 
-const read = (name: string) => gunzipSync(readFileSync(new URL(name, import.meta.url)));
+const read = (name: string): Buffer => gunzipSync(readFileSync(new URL(name, import.meta.url)));
 
 /**
  * The files of a real etcd 3.6.5 member, with encrypted objects, Leases of master-1, a removed member, a compaction and

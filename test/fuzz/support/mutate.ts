@@ -50,7 +50,7 @@ export function mutateText(random: Random, text: string): string {
   const unit = random.pick([...Object.keys(patterns), 'end']) as keyof typeof patterns | 'end';
   if (unit === 'end') return truncate(random, text);
   const parts = [...text.matchAll(patterns[unit])];
-  const { 0: old = '', index = 0 } = random.pick(parts) ?? {};
+  const { 0: old, index } = parts.length > 0 ? random.pick(parts) : { 0: '', index: 0 };
   const written = random.pick([
     () => '',
     () => random.pick(unit === 'number' ? numbers : words),
@@ -63,17 +63,31 @@ export function mutateText(random: Random, text: string): string {
   return text.slice(0, index) + written + text.slice(index + old.length);
 }
 
-const junk = [null, true, 0, -1, 1.5, 1e30, [], {}, [null], [[]], [7], [{}], { a: null }, { toString: 1 }];
+const junk: unknown[] = [
+  null,
+  true,
+  0,
+  -1,
+  1.5,
+  1e30,
+  [],
+  {},
+  [null],
+  [[]],
+  [7],
+  [{}],
+  { a: null },
+  { toString: 1 },
+];
 
 export type Path = string[];
 
 /** The paths of all fields and items, at any depth. */
 export function pathsIn(value: unknown): Path[] {
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, one]) => [
-    [key],
-    ...pathsIn(one).map((path) => [key].concat(path)),
-  ]);
+  return Object.entries(value).flatMap(([key, one]) =>
+    [[key]].concat(pathsIn(one).map((path) => [key].concat(path))),
+  );
 }
 
 /** Sets the value at `path` in a copy. Undefined removes it. */

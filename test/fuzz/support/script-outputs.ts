@@ -50,9 +50,9 @@ async function record(t: TestContext): Promise<ScriptOutput[]> {
   for (const file of [`${member}/snap/db`, 'home/core/backup/snapshot.db'])
     surveyed.write(file, etcdFiles.database);
   surveyed.responds({ leader: '0', dbSize: '4096' });
-  const { run: real } = surveyed.transport;
+  const real = { ...surveyed.transport };
   surveyed.transport.run = async (call) => {
-    const values = await real(call);
+    const values = await real.run(call);
     outputs.push({ script: call.script, values });
     return values;
   };
