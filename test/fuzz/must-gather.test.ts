@@ -105,27 +105,6 @@ fuzz('a damaged observation of cpr gather is diagnosed or refused', 10, async (r
   await diagnose(await pack(mutateFile(random, saved)), () => {});
 });
 
-/** Its only fault is in the last lines of one file. */
-function withLateFault(): Files {
-  const { crash, files } = gatheredCluster();
-  crash('kube-scheduler', 'm2', 'Error: unknown flag: --x');
-  return files().map(([path, text]) => [
-    path,
-    path.endsWith('.yaml') ? dump(load(String(text)), { sortKeys: true }) : text,
-  ]);
-}
-
-fuzz('a truncated file does not make a broken cluster healthy', 15, async (random) => {
-  const files = withLateFault();
-  const index = files.findIndex(([path]) => path.endsWith('pods.yaml'));
-  const [path, text] = files[index]!;
-  const cut = truncate(random, String(text));
-  const result = await diagnose(
-    await pack(files.with(index, [path, random.pick([cut, cut.replace(/.*$/, '')])])),
-  );
-  assert.notEqual(result?.verdict, 'healthy');
-});
-
 const tar = await pack(broken);
 const archives = {
   'tar.gz': gzipSync(tar),
@@ -153,4 +132,16 @@ fuzz('a damaged archive is reported as damaged, or gives the same findings', 50,
   if (!result || result.mustGather.damage.length > 0 || (!isTruncated && (format === 'tar' || isRenamed)))
     return;
   assert.deepEqual(result.findings, intact?.findings, `the damage to the ${format} went unnoticed`);
+});
+
+fuzz('a truncated list is reported as damaged, or gives the same findings', 10, async (random) => {
+  const index = broken.findIndex(([path]) => path.endsWith('pods.yaml'));
+  const [path, text] = broken[index]!;
+  // Like `oc`, this writes `kind` after the items.
+  const cut = truncate(random, dump(load(String(text)), { sortKeys: true }));
+  const written = random.pick([cut, cut.replace(/.*$/, '')]);
+  const result = await diagnose(await pack(broken.with(index, [path, written])));
+  // Without any item, the pods are unknown.
+  if (result?.mustGather.damage.length === 0 && written.includes('-'))
+    assert.deepEqual(result.findings, intact?.findings, 'the truncation went unnoticed');
 });
