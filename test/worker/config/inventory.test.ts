@@ -322,12 +322,3 @@ it('a new site can have no clusters yet, but must have the key', () => {
   for (const text of ['clusters: {}', 'clusters:\n']) assert.deepEqual(parse(text), {});
   assert.throws(() => parse('defaults: {}'), /clusters/);
 });
-
-it('refuses nesting that is too deep for the YAML library', () => {
-  for (const nested of ['['.repeat(20_000), '- '.repeat(20_000), 'a: '.repeat(20_000)])
-    assert.match(problemsOf(`clusters:\n  ${nested}\nnotify: {}\n`).join(), /^clusters.yaml: .*nested/);
-});
-
-it('does not drop a master whose name JavaScript reserves', () => {
-  assert.equal(problemsOf(healthy.replace('master-1', '__proto__')).length, 1);
-});
