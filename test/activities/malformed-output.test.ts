@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseStatus } from '../../activities/cluster/etcd/parse/etcdctl.ts';
 import { observeHost } from '../../activities/cluster/host/observe-host.ts';
+import { parseCertificateFiles } from '../../activities/cluster/host/parse-certificate-files.ts';
 import type { WorkingPod } from '../../activities/cluster/host/reference/stored-objects.ts';
 import { withLostSettings } from '../../activities/cluster/host/reference/working-pod.ts';
 import { parseNodeObservation } from '../../activities/cluster/kubelet/parse/kubelet.ts';
 import { parseJournal } from '../../activities/cluster/logs/journal.ts';
 import { readResult } from '../../activities/connections/node/script-result.ts';
+import { certificate } from './support/certificates.ts';
 import { healthyOutput, stubTransport } from './support/stub-transport.ts';
 
 /** `test/fuzz/node-scripts.test.ts` tries random damage. */
@@ -77,6 +79,13 @@ test('a truncated manifest from kubeadm does not become a reference', () => {
   assert.ok(withLostSettings(`${withoutVolumes}  volumes: []\n`, pod, ''));
   for (const generated of ['', 'kind: Pod', `${withoutVolumes}  vol`, withoutVolumes])
     assert.throws(() => withLostSettings(generated, pod, ''), { name: 'Error' });
+});
+
+test('a certificate with an invalid date has no validity', async () => {
+  const der = atob((await certificate('CN=etcd')).pem.replaceAll(/-----.*|\s/g, ''));
+  const damaged = btoa(der.replace(/\d{12}Z/, '999999999999Z'));
+  const text = `file ca.crt\n-----BEGIN CERTIFICATE-----\n${damaged}\n-----END CERTIFICATE-----\n`;
+  assert.deepEqual(parseCertificateFiles(text), [{ name: 'ca.crt' }]);
 });
 
 test('a journal line with an impossible time is skipped', () => {

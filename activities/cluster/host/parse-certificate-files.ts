@@ -34,7 +34,10 @@ export function parseCertificateFiles(text: string): ControlPlaneCertificate[] {
 
 export function parsePem(text: string): X509Certificate | undefined {
   try {
-    return new X509Certificate(text);
+    const certificate = new X509Certificate(text);
+    // OpenSSL parses a certificate even if its dates are invalid.
+    const hasDates = !Number.isNaN(certificate.validFromDate.getTime() + certificate.validToDate.getTime());
+    return hasDates ? certificate : undefined;
   } catch {
     return undefined;
   }
