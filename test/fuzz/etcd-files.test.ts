@@ -24,7 +24,8 @@ async function read(file: string, content: Buffer, shell: string) {
     cwd: directory,
     env: { LC_ALL: 'C' },
   });
-  assert.equal(stderr.replaceAll(/.*ignored null byte.*\n/g, ''), '');
+  // These two messages only say that a field or an offset is garbage.
+  assert.equal(stderr.replaceAll(/.*(?:ignored null byte|cannot skip).*\n/g, ''), '');
   // One damaged directory must not prevent the inspection of the master's others.
   const parsed = parseDirectory(`${stdout}end yes`);
   assertNoInternalError(parsed);

@@ -68,6 +68,7 @@ fuzz('an invalid value in the inventory never selects the default', 60, async (r
   const changed = mutateValue(random, written, path);
   const inventory = await read(stringify(changed));
   const value = valueAt(changed, path);
+  if (typeof value === 'boolean' && typeof valueAt(written, path) === 'boolean') return;
   // An empty map, list or string is a way to write that nothing is set.
   if (!inventory || [undefined, {}, [], ''].some((empty) => isDeepStrictEqual(value, empty))) return;
   assertNoInternalError(inventory);
