@@ -12,3 +12,7 @@ const { runCommandLine } = await import('./command-line.ts');
 const { processIo } = await import('./terminal/process-io.ts');
 
 process.exitCode = await runCommandLine(process.argv.slice(2), processIo());
+
+// A Temporal worker whose server died during an activity never releases its handles, and would keep the process alive.
+// The timer starts once the output is written, and fires only if something else does keep it alive.
+process.stdout.write('', () => setTimeout(() => process.exit(), 2000).unref());
