@@ -71,6 +71,8 @@ export interface Occurrence {
   remedy?: { runbook: RunbookName; target: string };
   /** No other runbook can work until this is repaired. */
   repairFirst?: true;
+  /** A restart that is already scheduled should end the failure. */
+  endsByItself?: true;
 }
 
 /** What a comparison with the configuration adds to a finding. */

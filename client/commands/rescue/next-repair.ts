@@ -78,7 +78,8 @@ export async function findNextRepair(
  */
 function mayBeRestarting({ findings: [first], verdict, checks }: HealthCheckResult): boolean {
   const pods = checks?.find(({ name }) => name === 'static pods');
-  return first?.code === 'EtcdMemberUnhealthy' || (verdict === 'inconclusive' && pods?.status === 'unknown');
+  if (first?.code === 'EtcdMemberUnhealthy' || first?.endsByItself) return true;
+  return verdict === 'inconclusive' && pods?.status === 'unknown';
 }
 
 function isFinal(rescue: Rescue, result: HealthCheckResult): boolean {

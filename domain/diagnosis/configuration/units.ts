@@ -6,7 +6,7 @@ import { platformOf } from '../../platform/index.ts';
 import type { OnPlatform } from '../../platform/platform.ts';
 import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
-import type { Explanation } from '../definition.ts';
+import type { Explanation, Occurrence } from '../definition.ts';
 
 /** Compares the state and errors of the kubelet and the container runtime with their configuration. */
 
@@ -223,7 +223,7 @@ function editAndRestart(change: string, file: string, unit: string): Pick<Explan
 export function explainEarlyStart(
   master: MasterObservation,
   { restarts, error = '' }: HostUnit,
-): Partial<Explanation> | undefined {
+): Partial<Occurrence> | undefined {
   const runtimeResponds = valueOf(master.programs)?.containers !== undefined;
   if (restarts > 0 || !runtimeResponds || !/dial unix \S+: connect: /.test(error)) return undefined;
   return {
@@ -231,5 +231,6 @@ export function explainEarlyStart(
     sentence: `the kubelet on ${master.name} exited once, because it could not connect to the container runtime, which now responds`,
     fix: 'Wait for systemd to restart the kubelet, then diagnose again.',
     commands: ['systemctl status kubelet'],
+    endsByItself: true,
   };
 }

@@ -59,7 +59,7 @@ const explained: Table = {
 /** The programs on this master whose configuration may explain a cause. Empty if it has nothing to do with one. */
 export function suspectsOf(cause: Finding, master: MasterObservation): readonly Program[] {
   const listed = symptoms[cause.code] ?? explained[cause.code];
-  if (!listed || (cause.node ?? master.name) !== master.name) return [];
+  if (!listed || cause.endsByItself || (cause.node ?? master.name) !== master.name) return [];
   if (cause.code === 'ConfigurationStuck' && cause.node === undefined) return [];
   const blamed = cause.misconfiguration ? faultsIn(cause, master).map(({ program }) => program) : [];
   if (blamed.length > 0) return blamed;

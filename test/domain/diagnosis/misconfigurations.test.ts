@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Misconfiguration } from '../../../domain/cluster/host/configuration.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
+import { suspectsOf } from '../../../domain/diagnosis/differences/suspects.ts';
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
@@ -244,6 +245,9 @@ for (const [restarts, headline] of [
       headline,
     );
     assert.equal(chooseRunbook(found), undefined);
+    // Otherwise a deliberate edit of the kubelet's configuration would be blamed during every boot.
+    const kubelet = found.find(({ code }) => code === 'KubeletCrashLooping')!;
+    assert.deepEqual(suspectsOf(kubelet, { name: kubelet.node } as never), restarts === 0 ? [] : ['kubelet']);
   });
 
 test('a runtime without a unit is not called hung, and no restart is recommended', () => {
