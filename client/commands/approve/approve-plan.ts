@@ -1,5 +1,6 @@
 import { defaultReason } from '../../../domain/approvals/approval.ts';
 import { riskOf } from '../../../domain/run/plan.ts';
+import type { RunState } from '../../../domain/run/run.ts';
 import { confirmPlan } from '../../approvals/confirm-plan.ts';
 import type { StatementOptions } from '../../approvals/options.ts';
 import { approvalMessage, notWaitingForApproval, sendMessage, sendTo } from '../../approvals/send-message.ts';
@@ -9,6 +10,7 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { renderDangerousSteps, renderPlanOf } from '../../render/run/plan.ts';
 import { renderEnd } from '../../render/run/run.ts';
+import type { View } from '../../render/view.ts';
 import { requireOpenRun } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
@@ -35,13 +37,8 @@ export async function approvePlan(
   const { run, state } = await requireOpenRun(gateway, cluster);
   const { plan, digest, phase } = state;
   if (phase !== 'waiting-for-approval' || !plan || !digest) throw notWaitingForApproval(state);
-  const view = viewOf(context, gateway, run);
-  if (options.digest === undefined) {
-    if (state.approvals === 'signed' && context.io.interactive) await requireSigningKey(context, options.key);
-    // Print the plan even with `-o json`, because the approver must see it before confirming.
-    if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
-    context.io.err(`${renderDangerousSteps(state, view)}\n\n`);
-  }
+  if (options.digest === undefined)
+    await showPlan(context, state, viewOf(context, gateway, run), options.key);
   const by = state.approvals === 'signed' ? options.by : claimedName(context, options.by);
   await confirmPlan(context, { cluster, risk: riskOf(plan), digest, quoted: options.digest, by });
   const reason = options.reason ?? defaultReason(digest);
@@ -54,4 +51,16 @@ export async function approvePlan(
   const last = await watchRun(context, gateway, run, { from: state, timeoutMs: options.timeout });
   await printResult(context, { data: last, text: () => renderEnd(last, viewOf(context, gateway, run)) });
   return runExitCode(last);
+}
+
+/** Prints the plan even with `-o json`, because the approver must see it before confirming. */
+async function showPlan(
+  context: Context,
+  state: RunState,
+  view: View,
+  key: string | undefined,
+): Promise<void> {
+  if (state.approvals === 'signed' && context.io.interactive) await requireSigningKey(context, key);
+  if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
+  context.io.err(`${renderDangerousSteps(state, view)}\n\n`);
 }
