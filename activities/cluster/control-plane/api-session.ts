@@ -2,7 +2,6 @@ import { endedByTimeout } from '../../../domain/cluster/cost.ts';
 import type { ApiEndpoint } from '../../../domain/cluster/observation.ts';
 import { type Reading, unknown } from '../../../domain/cluster/reading.ts';
 import { raisedGently } from '../../../lib/time-limits.ts';
-import { untilAborted } from '../../../lib/wait.ts';
 import { classify, failure } from '../../common/failure.ts';
 import type { Budget } from '../../connections/api/budget.ts';
 import { connectTo } from '../../connections/api/cluster-api.ts';
@@ -118,9 +117,10 @@ export function withResponseLimit(api: Kubernetes): Kubernetes {
   let limitMs = RESPONSE_LIMIT_MS.first;
   async function limited<T>(what: string, call: Promise<T>): Promise<T> {
     const waitMs = raisedGently(limitMs);
-    const response = await untilAborted(
-      call.then((value) => ({ value })),
-      AbortSignal.timeout(waitMs),
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, waitMs).unref();
+    const response = await Promise.race([call.then((value) => ({ value })), late.promise]).finally(() =>
+      clearTimeout(timer),
     );
     if (response) return response.value;
     limitMs = RESPONSE_LIMIT_MS.later;

@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
@@ -56,23 +56,31 @@ export async function sendCall(
 ): Promise<ApiResponse> {
   budget.spendCall();
   const waitMs = raisedGently(call.fromKubelet ? Math.min(timeoutMs, KUBELET_MS) : timeoutMs);
-  const deadline = AbortSignal.timeout(waitMs);
-  const either = signal ? AbortSignal.any([signal, deadline]) : deadline;
+  let open: ClientRequest | undefined;
+  let isLate = false;
+  const timeout = () => new Error(`no response within ${waitMs / 1000} s`);
+  // Unlike `AbortSignal.timeout`, this timer ends with the call, and does not keep the call in memory.
+  const timer = setTimeout(() => {
+    isLate = true;
+    open?.destroy(timeout());
+  }, waitMs).unref();
+  const attempt = () => send(address, call, { budget, signal }, (request) => (open = request));
   try {
-    return await send(address, call, budget, either);
+    return await attempt();
   } catch (error) {
     // A load balancer may close an idle connection. Only reads are safe to retry.
-    if (!call.changes && isConnectionReset(error) && !deadline.aborted)
-      return send(address, call, budget, either);
-    throw deadline.aborted ? new Error(`no response within ${waitMs / 1000} s`) : error;
+    if (!call.changes && isConnectionReset(error) && !isLate) return await attempt();
+    throw isLate ? timeout() : error;
+  } finally {
+    clearTimeout(timer);
   }
 }
 
 function send(
   { url, request, connectMs }: ApiAddress,
   { method, path, body, accept = 'application/json', contentType = bodyType(method) }: ApiCall,
-  budget: Budget,
-  signal: AbortSignal,
+  { budget, signal }: Omit<CallLimits, 'timeoutMs'>,
+  onRequest: (request: ClientRequest) => void,
 ): Promise<ApiResponse> {
   const payload = body === undefined ? undefined : JSON.stringify(body);
   const headers: Record<string, string | string[] | number | undefined> = {
@@ -95,6 +103,7 @@ function send(
     });
     if (connectMs !== undefined) limitConnecting(call, raisedGently(connectMs));
     call.on('error', reject);
+    onRequest(call);
     call.end(payload);
   });
 }
@@ -104,7 +113,7 @@ function bodyType(method: string): string {
 }
 
 /** A busy server may respond slowly, but still accepts connections quickly. A slow connect means dropped packets. */
-function limitConnecting(call: ReturnType<typeof httpsRequest>, connectMs: number): void {
+function limitConnecting(call: ClientRequest, connectMs: number): void {
   call.once('socket', (socket) => {
     if (!socket.connecting) return;
     const tooLong = () => call.destroy(new Error(`no connection within ${connectMs / 1000} s`));
