@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import type { OwnToken } from '../../../domain/cluster/own-token.ts';
 import { ifDefined } from '../../../domain/if-defined.ts';
 import { decodeTextFile } from '../../../domain/text-file.ts';
+import { memoize } from '../../../lib/memoize.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
 /** A token embedded in a kubeconfig. */
@@ -15,9 +16,16 @@ export interface EmbeddedToken extends OwnToken {
 
 /** Undefined if the credential is managed externally or never expires, or if the file is unreadable. */
 export async function readOwnToken(api: ClusterConnection['api']): Promise<OwnToken | undefined> {
-  const token = await readEmbeddedToken(api);
-  return token && { account: token.account, from: token.from, until: token.until };
+  const content = await readFile(api.kubeconfig, 'base64').catch(() => '');
+  return ownTokenIn(JSON.stringify({ content, context: api.context }));
 }
+
+/** Every health check reads the file again, but it rarely changes. The cache holds no secret. */
+const ownTokenIn = memoize((file): OwnToken | undefined => {
+  const { content, context } = JSON.parse(file) as { content: string; context?: string };
+  const token = tokenIn(Buffer.from(content, 'base64'), context);
+  return token && { account: token.account, from: token.from, until: token.until };
+}, 5000);
 
 export async function readEmbeddedToken(api: ClusterConnection['api']): Promise<EmbeddedToken | undefined> {
   const bytes = await readFile(api.kubeconfig).catch(() => undefined);

@@ -2,6 +2,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { KubeletEvidence, StaticPodManifest } from '../../../../domain/cluster/observation.ts';
 import { ifDefined } from '../../../../domain/if-defined.ts';
+import { memoize } from '../../../../lib/memoize.ts';
 import { redact, verbatim } from '../../../common/redact.ts';
 import type { Values } from '../../../connections/node/script-values.ts';
 import { podDigest } from './pod-digest.ts';
@@ -41,7 +42,7 @@ export function parseManifests(
   const manifests: StaticPodManifest[] = [];
   for (let number = 0; values[`manifest.${number}.file`] !== undefined; number += 1) {
     const field = (name: string) => values[`manifest.${number}.${name}`] ?? '';
-    const pod = parsePod(field('body'));
+    const pod = podIn(field('body'));
     const [running] = ready.filter((sandbox) => runs(sandbox, pod)).sort(newestFirst);
     manifests.push({
       file: redact(field('file'), 200),
@@ -62,7 +63,7 @@ export function parsePodDigests(values: Values): Record<string, string> {
   const digests: Record<string, string> = {};
   for (let number = 0; values[`manifest.${number}.file`] !== undefined; number += 1) {
     const body = values[`manifest.${number}.body`] ?? '';
-    if (controlPlanePods.has(parsePod(body).podName))
+    if (controlPlanePods.has(podIn(body).podName))
       digests[values[`manifest.${number}.file`]!] = podDigest(parse(body, { maxAliasCount: 20 }) as object);
   }
   return digests;
@@ -92,6 +93,12 @@ function isNewer(podName: string, changed: string, { createdAt }: Sandbox): bool
   if (!/^\d{1,12}$/.test(changed)) throw new Error('manifest: the modification time is missing');
   return controlPlanePods.has(podName) && Number(changed) > Math.floor(Number(createdAt ?? 0) / 1e9);
 }
+
+/**
+ * Every health check sees the same manifests again. The result is cloned, because V8 would otherwise keep the script's
+ * entire output in memory for its substrings.
+ */
+const podIn = memoize((text) => structuredClone(parsePod(text)), 20_000);
 
 /** The kubelet reads YAML and JSON, which is YAML, too. A file that is not a pod gets a name that no pod can have. */
 function parsePod(text: string): Pod {
