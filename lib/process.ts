@@ -7,9 +7,12 @@ import { pipeline } from 'node:stream/promises';
 import { cut } from '../domain/text.ts';
 import { type CommandResult, type Limits, watchLimits } from './command-limits.ts';
 
+/** Data for stdin, whole or in parts. */
+export type Input = string | Uint8Array | Uint8Array[];
+
 export interface ProcessOptions extends Limits {
   /** Written to stdin, which is /dev/null otherwise. */
-  input?: string | Uint8Array;
+  input?: Input;
   /** Streamed to stdin after `input`. If it throws, the command sees the end of its input, and the error is rethrown. */
   upload?: () => AsyncIterable<Uint8Array>;
   cwd?: string;
@@ -80,16 +83,16 @@ function start(
 function feed(stdin: Writable, { input = '', upload }: ProcessOptions): { error?: unknown } {
   const result: { error?: unknown } = {};
   stdin.on('error', () => {});
-  async function* all() {
-    yield input;
+  for (const part of [input].flat()) stdin.write(part);
+  async function* uploaded() {
     try {
       yield* upload!();
     } catch (error) {
       result.error = error;
     }
   }
-  if (upload) pipeline(all(), stdin).catch(() => {});
-  else stdin.end(input);
+  if (upload) pipeline(uploaded(), stdin).catch(() => {});
+  else stdin.end();
   return result;
 }
 

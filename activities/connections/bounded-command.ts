@@ -1,6 +1,6 @@
 import type { CommandResult } from '../../lib/command-limits.ts';
 import { runInForkServer } from '../../lib/fork-server/client.ts';
-import { type ProcessOptions, runProcess } from '../../lib/process.ts';
+import { type Input, type ProcessOptions, runProcess } from '../../lib/process.ts';
 import { raised } from '../../lib/time-limits.ts';
 
 /** An activity must always limit the duration and the output of a command. */
@@ -19,7 +19,7 @@ export const STDERR_LENGTH = 8 * 1024;
  */
 export function runBounded(
   argv: readonly string[],
-  input: string | Buffer,
+  input: Input,
   limits: CommandLimits,
 ): Promise<CommandResult> {
   limits.signal?.throwIfAborted();

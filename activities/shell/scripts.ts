@@ -71,8 +71,8 @@ export function codeWithHash(name: NodeScriptName, hash: string | undefined): st
   return releasedCode(name, hash);
 }
 
-/** The input for `bash -s`. It is one command group, so a truncated script does nothing. */
-export function scriptInput(code: string, call: ScriptCall): Buffer {
+/** The input for `bash -s`, in parts. It is one command group, so a truncated script does nothing. */
+export function scriptInput(code: string, call: ScriptCall): Buffer[] {
   const input = Buffer.from(call.input, 'utf8').toString('base64');
   const variables = {
     CPR_RUN: call.runId,
@@ -90,10 +90,10 @@ export function scriptInput(code: string, call: ScriptCall): Buffer {
     ...(call.hasUpload ? ['exec 7<&0'] : []),
     '',
   ].join('\n');
-  return Buffer.concat([Buffer.from(head), encode(code)]);
+  return [Buffer.from(head), encode(code)];
 }
 
-/** Every health check sends 150 kB twice to each master, so the code is encoded only once. */
+/** Every health check sends 150 kB twice to each master, so the code is encoded once and is never copied. */
 function encode(code: string): Buffer {
   const bytes = encoded.get(code) ?? Buffer.from(`${code}\n}\n`);
   encoded.set(code, bytes);

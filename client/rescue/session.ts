@@ -121,7 +121,8 @@ function createSession(
 
   const sendIn =
     (cluster: ClusterConnection): SendScript =>
-    async ({ node, approved }, script, limits) => {
+    async ({ node, approved }, parts, limits) => {
+      const script = Buffer.concat(parts);
       if (approved) {
         await session.beforeChange?.();
         rereadAt = 0;

@@ -16,6 +16,8 @@ export interface ForkRequest {
   id: number;
   argv?: readonly string[];
   options?: ForkOptions;
+  /** The last part of the input. It has `bytes` only the first time, because the server keeps them. */
+  ending?: { key: number; bytes?: Uint8Array };
 }
 
 /** Without `result`, the command was stopped or could not be started. */
@@ -25,14 +27,27 @@ export interface ForkReply {
 }
 
 const running = new Map<number, AbortController>();
+const endings = new Map<number, Uint8Array>();
 
-async function handle({ id, argv, options }: ForkRequest): Promise<void> {
+async function handle({ id, argv, ...request }: ForkRequest): Promise<void> {
   if (!argv) return running.get(id)?.abort();
   const stop = new AbortController();
   running.set(id, stop);
-  const result = await runProcess(argv, { ...options, signal: stop.signal }).catch(() => undefined);
+  const result = await run(argv, request, stop.signal).catch(() => undefined);
   running.delete(id);
   if (process.connected) process.send?.({ id, result } satisfies ForkReply);
+}
+
+async function run(
+  argv: readonly string[],
+  { options = {}, ending }: Omit<ForkRequest, 'id'>,
+  signal: AbortSignal,
+) {
+  if (!ending) return await runProcess(argv, { ...options, signal });
+  const bytes = ending.bytes ?? endings.get(ending.key);
+  if (!bytes) return undefined;
+  endings.set(ending.key, bytes);
+  return await runProcess(argv, { ...options, input: [...(options.input as Uint8Array[]), bytes], signal });
 }
 
 process.on('message', (request: ForkRequest) => void handle(request));

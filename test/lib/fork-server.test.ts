@@ -13,6 +13,12 @@ const exitWith = (code: number) =>
   sh('cat; echo $PPID >&2; exit $CODE', { input: `é${code}`, env: { CODE: String(code) } });
 const serverPid = async () => Number((await sh('echo $PPID')).stdout);
 
+/** Whether the command got this input, and was started by the server. */
+async function echoes(input: Buffer[]): Promise<boolean> {
+  const { stdout, stderr } = await sh('cat; echo $PPID >&2', { input });
+  return stdout === input.join('') && Number(stderr) !== process.pid;
+}
+
 describe('The fork server', () => {
   it('gives concurrent commands their own input, environment and result', async () => {
     const pid = await serverPid();
@@ -21,6 +27,16 @@ describe('The fork server', () => {
       await Promise.all([0, 1, 2].map(exitWith)),
       [0, 1, 2].map((code) => ({ code, stdout: `é${code}`, stderr: `${pid}\n` })),
     );
+  });
+
+  it('passes on the parts of an input in order, also if they repeat or are too many to keep', async () => {
+    const large = Array.from({ length: 12 }, (_, index) => Buffer.alloc(100_000, 97 + index));
+    const inputs = [...large, ...large].map((part, index) => [Buffer.from(`${index}`), part]);
+    assert.ok((await Promise.all(inputs.map(echoes))).every(Boolean));
+
+    process.kill(await serverPid(), 'SIGKILL');
+    await serverPid();
+    assert.ok(await echoes(inputs[1]!), 'a new server has kept nothing');
   });
 
   it('enforces limits, and reports a missing program', async () => {

@@ -1,5 +1,6 @@
 import type { Classification, SshFailure } from '../../../domain/cluster/failure-reason.ts';
 import type { CommandResult } from '../../../lib/command-limits.ts';
+import type { Input } from '../../../lib/process.ts';
 import { type CommandLimits, runBounded } from '../bounded-command.ts';
 
 export type ClassifiedResult = CommandResult & Classification;
@@ -12,7 +13,7 @@ export interface SshLimits extends CommandLimits {
 /** Like `runBounded`, for an ssh command line that ends with the remote command. If ssh itself failed, says why. */
 export async function runSsh(
   argv: readonly string[],
-  input: string | Buffer,
+  input: Input,
   limits: SshLimits,
 ): Promise<ClassifiedResult> {
   const { needsReason, ...bounds } = limits;

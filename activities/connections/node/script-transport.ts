@@ -40,7 +40,7 @@ const lastManifests = new Map<string, ParsedManifests>();
  */
 export type SendScript = (
   to: Pick<NodeScriptCall, 'node' | 'approved'>,
-  text: Buffer,
+  text: Buffer[],
   limits: SshLimits,
 ) => Promise<ClassifiedResult>;
 

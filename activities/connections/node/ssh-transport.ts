@@ -38,7 +38,7 @@ export function createSshTransport(
     const argv = [ssh, ...sshArguments(cluster, { name: node, address }, controlPath, what)];
     return { argv, destination };
   };
-  const sendTo = async (node: string, address: string, text: Buffer, limits: SshLimits) => {
+  const sendTo = async (node: string, address: string, text: Buffer[], limits: SshLimits) => {
     const { argv, destination } = commandFor(node, address, { command: 'sudo -n -- /bin/bash -s' });
     const result = await runSsh(argv, text, limits).catch((error: NodeJS.ErrnoException) => {
       throw error.code === 'ENOENT'

@@ -103,7 +103,7 @@ export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS)
         container: nodePodContainer,
         command: ['chroot', '/host', '/bin/bash', '-s'],
       };
-      const result = await execBounded(target, text, limits);
+      const result = await execBounded(target, Buffer.concat(text), limits);
       // After a failure the next script gets a new pod.
       if (result.cut !== undefined || result.code !== 0) pod.usableUntil = Number.NEGATIVE_INFINITY;
       return result;

@@ -63,7 +63,7 @@ export async function inspectMachine(
     const { run } = createScriptTransport(
       cluster,
       'ssh',
-      (_, script, limits) => login.send(script, limits),
+      (_, parts, limits) => login.send(Buffer.concat(parts), limits),
       () => node,
     );
     try {

@@ -201,7 +201,7 @@ describe('the text of a node script', () => {
   };
 
   it('does nothing unless it arrived completely', async (t) => {
-    const text = scriptInput(codeOf('back-up-kubelet.sh'), sent).toString();
+    const text = scriptInput(codeOf('back-up-kubelet.sh'), sent).join('');
     const half = fakeSshTransport(
       t,
       'master-1',
@@ -212,7 +212,7 @@ describe('the text of a node script', () => {
 
   it('passes arguments unchanged', () => {
     const line = scriptInput(codeOf('back-up-kubelet.sh'), sent)
-      .toString()
+      .join('')
       .split('\n')
       .find((one) => one.startsWith('set -- '));
     assert.equal(line, `set -- 'it'\\''s' '$(reboot)' '\`x\`'`);
