@@ -37,6 +37,6 @@ jobs:
     uses: ./.github/workflows/test.yaml
     with:
       script: test:robustness
-      arguments: --rounds 24
+      arguments: --rounds 25
       cache: lab
-      timeout-minutes: 240
+      timeout-minutes: 350
