@@ -6,6 +6,8 @@ import {
   mayReadEmptyCluster,
   withoutBlankMasters,
 } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { raised } from '../../lib/time-limits.ts';
+import { untilAborted } from '../../lib/wait.ts';
 import { readingOf } from '../cluster/control-plane/readings.ts';
 import { observeMember } from '../cluster/etcd/observe/observe-member.ts';
 import { accessOn } from '../cluster/platform/platforms.ts';
@@ -19,6 +21,8 @@ const INSPECT_TIMEOUT_MS = 50_000;
 /** An unreachable bucket must not hold up a restore from the masters' own data. */
 const STORAGE_TIMEOUT_MS = 5000;
 
+const LAST_API_WAIT_MS = 1000;
+
 interface InspectOptions {
   /** See `survey-etcd.sh`. */
   scope: 'member' | 'data' | 'all';
@@ -30,12 +34,12 @@ interface InspectOptions {
 export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
   const { name: cluster, masters: all } = access.cluster;
   const at = new Date().toISOString();
+  const inspecting = Promise.all(
+    Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
+  );
   const [inspected, read, stored] = await Promise.all([
-    Promise.all(
-      Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
-    ),
-    // Uses only the API endpoint. Reachable masters report their leader directly.
-    readingOf(readFromEtcd({ ...access, transport: {} }), 'the API'),
+    inspecting,
+    readFromEndpoint(access, options.scope === 'data' ? inspecting : undefined),
     readingOf(newestStored(access.cluster, STORAGE_TIMEOUT_MS), 'the backup storage'),
   ]);
   access.signal.throwIfAborted();
@@ -55,6 +59,26 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
     ...(encryptedCopy && { encryptedCopy }),
     ...(!stored.known && { backupsUnreadable: stored.why }),
   };
+}
+
+/**
+ * Uses only the API endpoint, because reachable masters report their leader directly.
+ *
+ * An API server without etcd holds the request until it times out. The inspection for the plan waits that long, which
+ * rules out members elsewhere. A recheck passes `inspecting`, and stops waiting once etcd is known to run on no master.
+ */
+async function readFromEndpoint(
+  access: ClusterAccess,
+  inspecting: Promise<Inspection['masters']> | undefined,
+): Promise<Reading<unknown>> {
+  const answered = new AbortController();
+  const signal = AbortSignal.any([access.signal, answered.signal]);
+  const reading = readingOf(readFromEtcd({ ...access, transport: {}, signal }), 'the API');
+  if ((await inspecting)?.every(({ seen }) => seen.known && !seen.value.listening)) {
+    await untilAborted(reading, AbortSignal.timeout(raised(LAST_API_WAIT_MS)));
+    answered.abort();
+  }
+  return await reading;
 }
 
 /** A GET without a resourceVersion is never served from the API server's cache. */

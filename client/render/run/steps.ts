@@ -47,8 +47,10 @@ function stepLines(state: RunState, step: StepState, number: number, { now, styl
 
 export function waitingLines({ waitingFor = [] }: StepState): string[] {
   // Retries and older workers report a status instead of a goal.
-  const label = (text: string) => (/^(for|until) /.test(text) ? `Waiting ${text}` : `Waiting: ${text}`);
-  return waitingFor.map((text) => (saysServiceIsBack(text) ? text : label(text)));
+  return waitingFor.map((text) => {
+    if (saysServiceIsBack(text)) return text;
+    return /^(for|until) /.test(text) ? `Waiting ${text}` : `Waiting: ${text}`;
+  });
 }
 
 function markOf({ plan }: RunState, { id, state }: StepState): string {

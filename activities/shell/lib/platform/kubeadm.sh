@@ -404,7 +404,7 @@ kubeadm::find_etcd_tools() {
 
 # The kubelet first tries to create a mirror pod, at an API server that has no etcd.
 kubeadm::ensure_tools_pod_starts() {
-    etcd::restart_kubelet_unless_started 15 "tools-$NODE"
+    etcd::restart_kubelet_unless_started 3 "tools-$NODE"
 }
 
 kubeadm::use_running_etcd_tools() {
