@@ -66,7 +66,7 @@ if [ $ended = yes ] || systemd::is_stopped; then
     hangs=no
 else
     hangs=yes
-    stalled::probe_twice "${4:-}"
+    stalled::probe_before_restart "${4:-}"
     # The kubelet was restarted manually, or recovered with its runtime.
     if [ "$KUBELET_STATE" = answers ]; then
         cpr::report changed no

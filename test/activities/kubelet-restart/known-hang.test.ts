@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parseExamined } from '../../../activities/kubelet-restart/examine-kubelets.ts';
@@ -25,6 +25,33 @@ describe('a hang that was already established', { concurrency: 4 }, () => {
     assert.equal(again.healthz, 'silent');
     const restarted = await on.run('restart-stalled-kubelet.sh', '1', 'well', again.hang ?? '');
     assert.deepEqual([restarted['changed'], probedTwice()], ['yes', false]);
+  });
+
+  it('shortens the last probe only if it was confirmed just now, for the same process', async (t) => {
+    const secondsOfLastProbe = async (age: number, change = (_on: StalledNode) => {}) => {
+      const { on, hang } = await withKnownHang(t, hung);
+      change(on);
+      const confirmed = shifted(hang.replace(/^\d+/, String(Math.floor(Date.now() / 1000))), -age);
+      await on.run('restart-stalled-kubelet.sh', '1', 'well', confirmed);
+      const calls = readFileSync(join(on.root, 'fake/arguments'), 'utf8');
+      return [...calls.matchAll(/-m (\d+) .*:10248/g)].at(-1)?.[1];
+    };
+    assert.equal(await secondsOfLastProbe(0), '1');
+    assert.equal(await secondsOfLastProbe(31), '3');
+    assert.equal(
+      await secondsOfLastProbe(0, (on) => on.set('kubelet', { InvocationID: 'invocation-1' })),
+      '3',
+    );
+  });
+
+  it('does not cause the restart of a kubelet that is now stuck in the kernel', async (t) => {
+    const { on, hang } = await withKnownHang(t, hung);
+    on.write(`proc/${PID}/task/${PID}/status`, 'State:\tD (disk sleep)\n');
+    on.write(`proc/${PID}/task/${PID}/stack`, '[<0>] rpc_wait+0x1/0x2\n');
+    await assert.rejects(on.run('restart-stalled-kubelet.sh', '1', 'well', hang), {
+      type: 'PreconditionFailed',
+    });
+    assert.deepEqual(on.systemctlCalls(), []);
   });
 
   it('is confirmed by one probe for the container runtime, unless that was restarted since', async (t) => {

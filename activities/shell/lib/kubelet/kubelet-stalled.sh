@@ -53,9 +53,10 @@ stalled::runtime_from_unit_file() {
 }
 
 # Prints a value for KUBELET_STATE. Any response on port 10248 means the kubelet is not hung.
+# Arguments: SECONDS
 stalled::probe_kubelet() {
     local exit_code=0
-    curl -q -s --noproxy '*' -m 3 -o /dev/null http://127.0.0.1:10248/healthz || exit_code=$?
+    curl -q -s --noproxy '*' -m "$1" -o /dev/null http://127.0.0.1:10248/healthz || exit_code=$?
     case $exit_code in
     0) echo answers ;;
     7) echo refused ;;
@@ -120,9 +121,7 @@ stalled::probe_twice() {
     stalled::find_hung
     first_hung=$HUNG_PROCESSES
     # Only a second sample tells a thread that is stuck from one that is waiting briefly.
-    if [ -z "$before" ] && [[ $earlier =~ ^([1-9][0-9]{0,11}):(.+)$ ]] &&
-        [ "${BASH_REMATCH[2]}" = "$HUNG_PROCESSES" ] &&
-        ((PROBED_AT >= BASH_REMATCH[1] && PROBED_AT - BASH_REMATCH[1] <= 180)); then
+    if [ -z "$before" ] && stalled::is_same_hang "$earlier" 180; then
         CONFIRMED_HANG=$PROBED_AT:$HUNG_PROCESSES
         return 0
     fi
@@ -144,6 +143,29 @@ stalled::probe_twice() {
         KUBELET_STATE='it has only just started'
     fi
     STUCK_STACKS=$(comm -12 <(sort <<<"$before") <(stalled::stuck_threads "$pid" | sort) | cut -d' ' -f2- | sort -u)
+}
+
+# Like stalled::probe_twice, for the kubelet alone. If the recheck has just confirmed that this process hangs, a short
+# probe is enough to notice that it has recovered since.
+# Arguments: EARLIER
+stalled::probe_before_restart() {
+    local HUNG_PROCESSES PROBED_AT
+    printf -v PROBED_AT '%(%s)T' -1
+    HUNG_PROCESSES=$(stalled::identify_process kubelet) || HUNG_PROCESSES=''
+    if stalled::is_same_hang "$1" 30 && [ "$(stalled::probe_kubelet 1)" = silent ] &&
+        [ -z "$(stalled::stuck_threads "${HUNG_PROCESSES##*/}")" ]; then
+        KUBELET_STATE=silent
+        STUCK_STACKS=''
+    else
+        stalled::probe_twice "$1"
+    fi
+}
+
+# Succeeds if HANG names HUNG_PROCESSES, and was confirmed at most SECONDS before PROBED_AT.
+# Arguments: HANG SECONDS
+stalled::is_same_hang() {
+    [[ $1 =~ ^([1-9][0-9]{0,11}):(.+)$ ]] && [ "${BASH_REMATCH[2]}" = "$HUNG_PROCESSES" ] &&
+        ((PROBED_AT >= BASH_REMATCH[1] && PROBED_AT - BASH_REMATCH[1] <= $2))
 }
 
 # Sets PROBED_AT, and HUNG_PROCESSES to the processes that just timed out. It is empty if a probe failed in any other
@@ -181,7 +203,7 @@ stalled::identify_process() {
 # Sets KUBELET_STATE and RUNTIME_STATE.
 stalled::probe_both() {
     stalled::probe_runtime >"$WORK_DIR/runtime" &
-    KUBELET_STATE=$(stalled::probe_kubelet)
+    KUBELET_STATE=$(stalled::probe_kubelet 3)
     wait $!
     RUNTIME_STATE=$(<"$WORK_DIR/runtime")
 }
