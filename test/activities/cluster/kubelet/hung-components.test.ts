@@ -41,6 +41,14 @@ describe('observing a kubelet', { concurrency: 4 }, () => {
     );
   });
 
+  it('probes a kubelet only once if it is known to have been hung', async (t) => {
+    const node = fakeNode(t);
+    node.write('fake/hangs-10248', '');
+    const { kubelet } = await observeNode(node.transport, 'master-1', { wasHung: true });
+    assert.equal(kubelet.healthz, 'silent');
+    assert.equal(node.calls().filter((call) => call === 'asked 10248').length, 1);
+  });
+
   it('reports the serving certificate, unless it is self-signed', async (t) => {
     const node = fakeNode(t);
     const serving = async () => (await observe(node)).kubelet.servingCertificate;

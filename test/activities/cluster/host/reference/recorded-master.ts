@@ -58,6 +58,7 @@ export async function compareWith(
   });
   return {
     ...compared.differences,
+    compared,
     /** The content that the repair would write. */
     reverted: (...chosen: Difference[]): string => {
       const input = inputFor(compared, [

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { it, type TestContext } from 'node:test';
+import { inspectEtcd } from '../../../activities/etcd-quorum-restore/inspect.ts';
+import { fakeApi, type FakeResponse } from '../support/fakes/api.ts';
+import { clusterWith } from '../support/fakes/node.ts';
+import { preparedMaster } from './master.ts';
+
+/** The recheck before a step of a restore, on a master where etcd is not running. */
+async function recheck(t: TestContext, response: FakeResponse) {
+  const { kubeconfig } = await fakeApi(t, () => response);
+  const { transport } = preparedMaster(t);
+  const access = { cluster: clusterWith('master-1', kubeconfig), transport, signal: t.signal };
+  const { masters, apiReads } = await inspectEtcd(access, { scope: 'data', runId: 'observe' });
+  return { listening: masters.map(({ seen }) => seen.known && seen.value.listening), apiReads };
+}
+
+it('a recheck notices an API that reads from an etcd elsewhere', async (t) => {
+  const body = { kind: 'Node', apiVersion: 'v1', metadata: { name: 'master-1' } };
+  assert.deepEqual(await recheck(t, { body }), { listening: [false], apiReads: true });
+});
+
+it('a recheck keeps its result when it stops waiting for an API without etcd', async (t) => {
+  assert.deepEqual(await recheck(t, 'hang'), { listening: [false], apiReads: false });
+});
