@@ -55,7 +55,8 @@ if (values.help) {
   console.log(`Usage: npm run bench [-- service|restart|certificates|space|etcd|quorum|kubeadm-member|kubeadm-certificates|backup|diagnosis|rescue|outage|repairs|reference|replacement|rebuild|start|approvals|checks|fleet|archive] [-- -o json]
 
 service [RUNBOOK...]: On three kubeadm masters and then on one, time each runbook from its approval until clients
-are served again, against a script. Reports the medians of three. A running lab limits it to the runbooks for its size.
+are served again, against a script. Reports the medians of three, and logs the time of each activity. A running lab
+limits it to the runbooks for its size.
 
 restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
 once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
@@ -85,9 +86,9 @@ outage [--age 10m]: On one kubeadm master, make a bad edit, let the certificates
 When each fault has the given age, time \`cpr rescue\` with an immediate approval until the API accepts a write. Reports
 medians of three, which takes ten times the age.
 
-repairs: On one rebooted kubeadm master, repair a disabled kubelet, an edited manifest and a new address, with a
-script and with a runbook. Time each until the API server is ready. Reports medians of three. Changes the address
-of a running lab.
+repairs [RUNBOOK...]: On one rebooted kubeadm master, repair a disabled kubelet, an edited manifest and a new
+address, with a script and with a runbook. Time each until the API server is ready. Reports medians of three.
+Changes the address of a running lab.
 
 reference: Like repairs, for a misspelled flag of etcd on a master without a record. Also logs the time of each
 diagnosis.
@@ -194,7 +195,7 @@ try {
   } else if (positionals[0] === 'repairs' || positionals[0] === 'reference') {
     const measure = positionals[0] === 'repairs' ? measureRepairs : measureReference;
     const lab = await labUp({ progress, signal, platform: 'kubeadm', masters: 1 });
-    printRepairs(values.output, await measure(lab, log));
+    printRepairs(values.output, await measure(lab, log, positionals.slice(1)));
   } else if (positionals[0] === 'replacement' || positionals[0] === 'rebuild') {
     const masters = positionals[0] === 'rebuild' ? 1 : 3;
     printRepairs(
@@ -225,7 +226,10 @@ async function benchService(names: string[]): Promise<void> {
     const chosen = outages[masters].filter(({ runbook }) => names.length === 0 || names.includes(runbook));
     if (chosen.length === 0 || (running && running.masters.length !== masters)) continue;
     rows.push(
-      ...(await measureService(await labUp({ progress, signal, platform: 'kubeadm', masters }), chosen, log)),
+      ...(await measureService(await labUp({ progress, signal, platform: 'kubeadm', masters }), chosen, {
+        say: log,
+        signal,
+      })),
     );
     if (!running) await labDown({ progress });
   }

@@ -30,6 +30,12 @@ async function openRepairs(lab: Lab, say: (text: string) => void) {
     await approve(terminal, runbook);
     const runbookMs = await timeUntilReady();
     await terminal.exits(0);
+    say(
+      terminal
+        .screen()
+        .match(/^ *✓.*$/gm)
+        ?.join('\n') ?? '',
+    );
     const script = await inject();
     const scriptMs = await timeUntilReady(() => sh('master-0', script));
     say(`${runbook}: ${runbookMs.toFixed(0)} ms, script ${scriptMs.toFixed(0)} ms`);
@@ -41,19 +47,30 @@ async function openRepairs(lab: Lab, say: (text: string) => void) {
   return { ...outages, measure, injecting };
 }
 
-export async function measureRepairs(lab: Lab, say: (text: string) => void): Promise<RepairTimes[]> {
+/** Without `names`, measures all three runbooks. */
+export async function measureRepairs(
+  lab: Lab,
+  say: (text: string) => void,
+  names: string[],
+): Promise<RepairTimes[]> {
   const { measure, injecting, record, person, untilDiagnosed } = await openRepairs(lab, say);
-  const rows = [await measure('ConfigurationRepair', injecting(correctedOutages['a disabled kubelet']))];
-  await record();
-  rows.push(
-    await measure('ConfigurationRollback', injecting(rolledBackOutages['a file outside the volumes'])),
-    await measure('AddressChange', async () => {
+  const faults = {
+    ConfigurationRepair: injecting(correctedOutages['a disabled kubelet']),
+    ConfigurationRollback: injecting(rolledBackOutages['a file outside the volumes']),
+    async AddressChange() {
       const { from, to } = await rebootAtNewAddress(lab, 'master-0');
       person.trustHostKeys();
       await untilDiagnosed(/address of master-0 changed/);
       return changeAddress(from, to);
-    }),
-  );
+    },
+  };
+  const rows = [];
+  for (const [runbook, inject] of Object.entries(faults)) {
+    if (names.length > 0 && !names.includes(runbook)) continue;
+    if (runbook === 'ConfigurationRollback') await record();
+    rows.push(await measure(runbook, inject));
+  }
+  if (rows.length === 0) throw new Error(`Expected one of ${Object.keys(faults).join(', ')}.`);
   return rows;
 }
 

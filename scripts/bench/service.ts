@@ -3,7 +3,7 @@ import { faultNamed } from '../../lab/faults/index.ts';
 import { endBackOff, untilAllHealthy } from '../../lab/faults/kubeadm/control-plane.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { silentProgress } from '../../lib/progress.ts';
-import { stepTimes, untilEtcdApprovalRequest } from '../../test/lab/support/etcd/recoveries.ts';
+import { untilEtcdApprovalRequest } from '../../test/lab/support/etcd/recoveries.ts';
 import {
   approveRequest,
   type LabFixture,
@@ -12,6 +12,7 @@ import {
 } from '../../test/lab/support/lab-fixture.ts';
 import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { medianOfThree, type RepairTimes } from './repair-times.ts';
+import { profileOf } from './runbooks/history.ts';
 import { type Incident, until } from './runbooks/incidents.ts';
 import { timesOf } from './runbooks/runbook.ts';
 
@@ -25,12 +26,17 @@ const policy = {
 const quietly = { progress: silentProgress() };
 
 /** The time until clients are served again, from an approval and from the start of a script. */
-export async function measureService(lab: Lab, incidents: Incident[], say: Say): Promise<RepairTimes[]> {
+export async function measureService(
+  lab: Lab,
+  incidents: Incident[],
+  { say, signal }: { say: Say; signal: AbortSignal },
+): Promise<RepairTimes[]> {
   await using fixture = await openLabFixture((cluster) => Object.assign(cluster.policy!, policy));
   await fixture.startWorker();
   const rows: RepairTimes[] = [];
   for (const incident of incidents) {
     const measure = async () => {
+      signal.throwIfAborted();
       const runbookMs = await whileBroken(lab, incident, () => byRunbook(fixture, incident, say));
       const scriptMs = await whileBroken(lab, incident, () =>
         timeUntilServing(lab, incident, () => timesOf(incident.bare(lab))),
@@ -71,12 +77,11 @@ async function timeUntilServing(
 async function byRunbook({ lab, temporal }: LabFixture, incident: Incident, say: Say): Promise<number> {
   const recovery = await startRecovery(temporal, { cluster: lab.name }, incident.runbook);
   const { gate } = await untilEtcdApprovalRequest(recovery);
-  return await timeUntilServing(lab, incident, async () => {
-    const approvedAt = await approveRequest(recovery, gate!);
-    const { outcome, state } = await waitForResult(recovery);
+  const ms = await timeUntilServing(lab, incident, async () => {
+    await approveRequest(recovery, gate!);
+    const { outcome } = await waitForResult(recovery);
     if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
-    say(
-      `recheck ${(Date.parse(state.steps[0]!.startedAt!) / 1000 - approvedAt).toFixed(1)} s, ${stepTimes(state)}`,
-    );
   });
+  say(await profileOf(recovery, ms));
+  return ms;
 }

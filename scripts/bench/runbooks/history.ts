@@ -42,3 +42,20 @@ export async function approvedAt(handle: WorkflowHandle): Promise<number> {
   const accepted = (events ?? []).findLast((event) => event.workflowExecutionUpdateAcceptedEventAttributes);
   return optionalTsToMs(accepted?.eventTime) ?? 0;
 }
+
+/** Lists the activities in the `ms` after the approval, each with its start and its duration within that time. */
+export async function profileOf(handle: WorkflowHandle, ms: number): Promise<string> {
+  const from = await approvedAt(handle);
+  const until = from + ms;
+  return (await activityTimes(handle))
+    .filter(({ scheduledAt, endedAt }) => scheduledAt >= from && scheduledAt < until && endedAt > 0)
+    .map(({ name, scheduledAt, endedAt }) => {
+      const [start, duration] = [scheduledAt - from, Math.min(endedAt, until) - scheduledAt].map(inSeconds);
+      return `  at ${start}, for ${duration}: ${name}`;
+    })
+    .join('\n');
+}
+
+function inSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1).padStart(4)} s`;
+}
