@@ -18,14 +18,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The tiers of .ci/run, and two for which a single machine has no time.
+        # The tiers of .ci/run, and those for which a single machine has no time.
         include:
           - name: unit
             tiers: check fast activities temporal node-scripts runbooks
           - name: integration
             tiers: installed crashes integrations generated
           - name: openshift
-            tiers: e2e-openshift
+            tiers: e2e-openshift e2e-restore
           - name: kubeadm
             tiers: smoke tutorial e2e-kubeadm
     uses: ./.github/workflows/test.yaml

@@ -118,9 +118,16 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'e2e-openshift',
-    description: 'two recoveries and a restore on the OpenShift-like lab',
+    description: 'two recoveries and a backup on the OpenShift-like lab',
     onRequest: true,
-    suites: [suite('e2e/recoveries', 'e2e/quorum-restore', 'e2e/crictl-contract')],
+    suites: [suite('e2e/recoveries', 'e2e/crictl-contract')],
+    run: onLab,
+  },
+  {
+    name: 'e2e-restore',
+    description: 'a quorum restore on the OpenShift-like lab',
+    onRequest: true,
+    suites: [suite('e2e/quorum-restore')],
     run: onLab,
   },
   {
