@@ -30,10 +30,11 @@ async function openRepairs(lab: Lab, say: (text: string) => void) {
     await approve(terminal, runbook);
     const runbookMs = await timeUntilReady();
     await terminal.exits(0);
+    // The finished steps with their durations. A long title continues on the next line.
     say(
       terminal
         .screen()
-        .match(/^ *✓.*$/gm)
+        .match(/^ ✓ .*(\n {5,}\S.*)*/gm)
         ?.join('\n') ?? '',
     );
     const script = await inject();
