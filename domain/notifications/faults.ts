@@ -1,7 +1,7 @@
 import { ifDefined } from '../if-defined.ts';
 import { type Fault, keyOf } from '../incidents/check-summary.ts';
 import { flappingMs, type TrackedFault } from '../incidents/incident.ts';
-import { shellWord } from '../pages/waiting.ts';
+import { copyableWord } from '../pages/waiting.ts';
 import { formatDuration } from '../text.ts';
 import { type AlertSeverity, notificationId, type RunNotification } from './notification.ts';
 import { afterColon, formatUtc, truncate } from './text.ts';
@@ -18,7 +18,7 @@ export function faultFound(cluster: string, fault: TrackedFault, at: string): Ru
     ...truncate({
       sentence: `${cluster} has a ${kind}: ${afterColon(fault.headline)}${outage}.`,
       details: [...(fault.details ?? []), fault.flapping ? flapping : ''],
-      command: `cpr diagnose ${shellWord(cluster)}`,
+      command: `cpr diagnose ${copyableWord(cluster)}`,
       needsSomebody: true,
     }),
   };

@@ -5,7 +5,7 @@ import { commandOf } from '../pages/next-steps.ts';
 import { describeRepeatedRequest } from '../pages/progress-text.ts';
 import { approvedBy, doneOf, endOf } from '../pages/run-summary.ts';
 import { summaryOf } from '../pages/summaries.ts';
-import { shellWord } from '../pages/waiting.ts';
+import { copyableWord } from '../pages/waiting.ts';
 import { mayHaveMadeChanges } from '../run/outcome/run-effects.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
 import { scriptedRunbook } from '../run/scripted/runbook.ts';
@@ -83,7 +83,7 @@ export function terminatedUnread(cluster: string, run: NotifiedRun, at: string):
     cluster,
     sentence: `The recovery of ${cluster} was terminated in Temporal.`,
     details: ['Its state could not be read. Its history in the Web UI shows which steps it ran.'],
-    command: `cpr diagnose ${shellWord(cluster)}`,
+    command: `cpr diagnose ${copyableWord(cluster)}`,
     needsSomebody: true,
     run: { ...run, status: 'terminated' },
     alerts: {},
@@ -140,7 +140,7 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
       impact,
     ],
     ...(gate && { until: gate.deadline }),
-    command: `cpr approve ${shellWord(cluster)}`,
+    command: `cpr approve ${copyableWord(cluster)}`,
     needsSomebody: true,
   };
 }
@@ -165,7 +165,7 @@ function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
 
 function paused({ cluster, paused: pause }: RunState): NotificationText {
   const { by = 'unknown user', reason = '', assumed } = pause ?? {};
-  const name = shellWord(cluster);
+  const name = copyableWord(cluster);
   return {
     sentence: `The recovery of ${cluster} is still paused: ${reason} (${by}).`,
     details: ['The run continues when recoveries are resumed.'],
@@ -199,7 +199,7 @@ function ended(state: RunState): NotificationText {
   return {
     sentence: `${openingOf(state, outcome)}: ${afterColon(rest)}`,
     details: [unrepaired(state, status), ...workOf(state, status), owed?.what ?? '', handOver ?? ''],
-    command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
+    command: status === 'expired' ? commandOf(state) : `cpr report ${copyableWord(cluster)}`,
     needsSomebody: isUnresolved(state, outcome),
   };
 }
@@ -230,7 +230,7 @@ function isUnresolved(state: RunState, { status, reason }: Outcome): boolean {
 }
 
 function statusCommand({ cluster }: RunState): string {
-  return `cpr status ${shellWord(cluster)}`;
+  return `cpr status ${copyableWord(cluster)}`;
 }
 
 /** Lowercases the first word for use after a colon: "The plan" becomes "the plan". Names are unchanged. */

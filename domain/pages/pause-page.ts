@@ -2,7 +2,7 @@ import type { PauseState } from '../approvals/pause.ts';
 import { releasePayload } from '../approvals/validate-pause.ts';
 import { block, clock, paragraphs, safe } from './markdown.ts';
 import { refusedMessages, signerText } from './parts.ts';
-import { jsonBlock, menuFor, reloadHint, shellWord } from './waiting.ts';
+import { jsonBlock, menuFor, reloadHint, copyableWord } from './waiting.ts';
 
 /** Renders a pause for "Current details" in the Web UI: who paused recoveries, why, and how to resume them. */
 export function renderPausePage(state: PauseState): string {
@@ -33,6 +33,6 @@ function howToResume({ cluster, mode }: PauseState): string {
   return paragraphs(
     'While recoveries are paused, no run on this cluster starts another change. No run is lost: each waits at its current step and can still be aborted. Terminating or canceling this workflow does not resume recoveries.',
     ...(mode === 'signed' ? ['This cluster requires a signed request to resume:'] : here),
-    block(`cpr resume ${shellWord(cluster)} --reason '…'`),
+    block(`cpr resume ${copyableWord(cluster)} --reason '…'`),
   );
 }

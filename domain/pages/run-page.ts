@@ -7,7 +7,7 @@ import { refusedMessages } from './parts.ts';
 import { diffBlock, planTable, scriptList, successCriteria } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
-import { menuFor, shellWord, waitingSections } from './waiting.ts';
+import { menuFor, copyableWord, waitingSections } from './waiting.ts';
 
 /**
  * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.
@@ -116,7 +116,7 @@ function abortLine(state: RunState): string {
   const means = state.pastPointOfNoReturn?.abortMeans;
   const stop = means === undefined ? 'To stop and roll back' : `To stop now, which means that ${means}`;
   if (mustSign(state, { kind: 'abort' }))
-    return `${stop}, send a signed abort: ${code(`cpr abort ${shellWord(state.cluster)} --reason '…'`)}.`;
+    return `${stop}, send a signed abort: ${code(`cpr abort ${copyableWord(state.cluster)} --reason '…'`)}.`;
   return `${stop}, paste ${code(abortPayload)} into ${menuFor('abort')}.`;
 }
 

@@ -4,7 +4,7 @@ import { mustSign, payloadFor } from '../approvals/validate-command.ts';
 import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/outcome/run-effects.ts';
 import type { BlockedStep, RunState } from '../run/run.ts';
-import { shellWord as quoted } from '../shell.ts';
+import { shellWord } from '../shell.ts';
 import { withPeriod } from '../text.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, responsesTable } from './parts.ts';
@@ -23,7 +23,7 @@ function pendingInput(state: RunState): string {
 
 function paused({ paused: pause, cluster }: RunState): string {
   if (!pause) return '';
-  const resumeCommand = code(`cpr resume ${shellWord(cluster)} --reason '…'`);
+  const resumeCommand = code(`cpr resume ${copyableWord(cluster)} --reason '…'`);
   const pauseWorkflow = code(`brake/${cluster}`);
   const howToResume = pause.assumed
     ? 'The run continues automatically once cpr confirms that recoveries are not paused.'
@@ -66,7 +66,7 @@ function approvalSection({ cluster, actedBefore }: RunState, open: ApprovalReque
 }
 
 function openInstructions(cluster: string, open: ApprovalRequest): string[] {
-  const command = code(`cpr approve ${shellWord(cluster)}`);
+  const command = code(`cpr approve ${copyableWord(cluster)}`);
   return [
     `To approve the plan, paste this into ${menuFor('vote')} and replace each \`<…>\`:`,
     jsonBlock(approvalPayload(open)),
@@ -75,7 +75,7 @@ function openInstructions(cluster: string, open: ApprovalRequest): string[] {
 }
 
 function signedInstructions(cluster: string, open: ApprovalRequest): string[] {
-  const approve = `cpr approve ${shellWord(cluster)}`;
+  const approve = `cpr approve ${copyableWord(cluster)}`;
   const printCommand = code(`${approve} --print --from -`);
   return [
     `Approvals must be signed. Use the approval page if your notification links to one, or run ${code(approve)}.`,
@@ -98,7 +98,7 @@ function blocked(state: RunState, step: BlockedStep): string {
     'Or in a terminal:',
     block(
       step.choices
-        .map((choice) => `cpr resolve ${shellWord(state.cluster)} ${choice} --reason '…'`)
+        .map((choice) => `cpr resolve ${copyableWord(state.cluster)} ${choice} --reason '…'`)
         .join('\n'),
     ),
   );
@@ -131,8 +131,8 @@ const alteredWhenShown = /[`|\s\p{C}]/u;
  * Quotes a word of a command that people copy from a page or a message. If the page would alter the word, and with it
  * the quoting, the word is written with the escapes of `$'…'`.
  */
-export function shellWord(text: string): string {
-  if (!alteredWhenShown.test(text.replaceAll(/(?<! ) /g, ''))) return quoted(text);
+export function copyableWord(text: string): string {
+  if (!alteredWhenShown.test(text.replaceAll(/(?<! ) /g, ''))) return shellWord(text);
   const bytes = encodeURIComponent(text.toWellFormed()).replaceAll("'", '%27');
   return `$'${bytes.replaceAll('%', String.raw`\x`)}'`;
 }
