@@ -1,7 +1,7 @@
 import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
-import { filesOf, readScript, sources } from '../activities/shell/scripts.ts';
+import { filesOf, librariesOf, readScript, sources } from '../activities/shell/scripts.ts';
 import { platformNames } from '../domain/platform/platform.ts';
 import { nodeScripts } from '../domain/run/node-scripts.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
@@ -47,7 +47,7 @@ const format = await run([...SHFMT, '-d', ...paths], { cwd: root });
 if (format.code !== 0) problems.add(`${format.stdout}${format.stderr}Remedy: ${SHFMT.join(' ')} -w FILE`);
 
 // The platform functions are most of a short script, so only the first script is checked with them.
-const platformFiles = new Set(['platform', ...platformNames].map((name) => `shell/lib/platform/${name}.sh`));
+const platformFiles = new Set(['shell/lib/platform/platform.sh', ...platformNames.flatMap(librariesOf)]);
 const scripts = nodeScripts.map((name, index) =>
   filesOf(name).filter((file) => index === 0 || !platformFiles.has(file)),
 );

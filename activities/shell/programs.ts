@@ -1,6 +1,6 @@
 import { type Command, parse } from 'unbash';
 import { type Platform, platformNames } from '../../domain/platform/platform.ts';
-import { sources } from './scripts.ts';
+import { librariesOf, sources } from './scripts.ts';
 
 const builtins = new Set(
   `. : [ break cd command compgen continue declare echo eval exec exit export false kill local mapfile printf read return set shift
@@ -30,9 +30,7 @@ const shadowed = new Set(['curl', 'timeout']);
 
 /** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms({ name }: Platform): string[] {
-  const unused = platformNames
-    .filter((other) => other !== name)
-    .map((other) => `shell/lib/platform/${other}.sh`);
+  const unused = platformNames.filter((other) => other !== name).flatMap(librariesOf);
   // A blank machine's programs are checked when it is inspected.
   const isUnused = (file: string, text: string) => unused.includes(file) || text.includes('blank::');
   return programsIn(...[...sources].flatMap(([file, text]) => (isUnused(file, text) ? [] : text))).toSorted();

@@ -39,6 +39,11 @@ export function filesOf(name: NodeScriptName): string[] {
   return [...new Set(['prelude.sh', 'time-limits.sh', 'platform.sh', name].flatMap(withLibraries))];
 }
 
+/** The files that implement the platform functions for one platform. */
+export function librariesOf(platform: PlatformName): string[] {
+  return withLibraries(`${platform}.sh`);
+}
+
 function withLibraries(name: string): string[] {
   const path = paths.get(name) ?? name;
   return [...usedBy(readScript(path)).flatMap((library) => withLibraries(`${library}.sh`)), path];

@@ -19,7 +19,8 @@ const libraries = join(import.meta.dirname, '../../activities/shell/lib');
 async function read(file: string, content: Buffer, shell: string) {
   writeFileSync(join(directory, file), content);
   const script = `ulimit -t ${limits.cpuSeconds}; ulimit -v ${limits.memoryKiB} 2>/dev/null
-    set -eu -o pipefail; . "$0/etcd/etcd-files.sh"; . "$0/restore/etcd-compatibility.sh"; ${shell}`;
+    set -eu -o pipefail; . "$0/etcd/etcd-files.sh"; . "$0/etcd/etcd-wal.sh"; . "$0/restore/etcd-compatibility.sh"
+    ${shell}`;
   const { stdout, stderr } = await mustRun(['bash', '-c', script, libraries], {
     cwd: directory,
     env: { LC_ALL: 'C' },

@@ -2,7 +2,7 @@
 # manifest stays removed, but the real fence is the missing data, because the operator can write a manifest at any time.
 # RAISED: the new cluster's initial revision. RESTORED: its cluster ID, once it is serving. Without RESTORED, a member
 # that has a leader is left alone, unless its cluster is empty; with it, a member of the restored cluster is.
-# uses: etcd-membership etcd-quorum etcd-empty etcd-files
+# uses: etcd-membership etcd-quorum etcd-empty etcd-wal
 
 NODE=$1
 raised=$2

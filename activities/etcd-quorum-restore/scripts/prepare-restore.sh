@@ -2,7 +2,7 @@
 # snapshot, restores it next to the old data, and verifies that the result accepts writes. Nothing is stopped.
 # IDENTITY: the source's cluster ID, a member that a database lists, or a snapshot's trailer.
 # CORRUPT: the approvers have accepted data with that alarm.
-# uses: etcd-membership etcd-tools-pod etcd-snapshot etcd-compatibility etcd-isolated
+# uses: etcd-membership etcd-tools-pod etcd-snapshot etcd-compatibility etcd-isolated etcd-wal
 
 NODE=$1
 method=$2

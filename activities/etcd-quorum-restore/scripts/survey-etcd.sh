@@ -1,7 +1,7 @@
 # survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT [PEERS]]: reports the etcd state left on this master. Read-only.
 # `member`: its own data directory. `data`: also quarantined directories. `all`: also its newest snapshot, or SNAPSHOT,
 # and the last write in the audit log. PEERS: a line of "name address" for each other master in the inventory.
-# uses: etcd-membership etcd-quorum etcd-empty etcd-snapshot etcd-compatibility
+# uses: etcd-membership etcd-quorum etcd-empty etcd-snapshot etcd-compatibility etcd-wal
 
 NODE=$1
 SCOPE=$2

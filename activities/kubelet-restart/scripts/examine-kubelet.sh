@@ -1,6 +1,6 @@
 # examine-kubelet.sh NODE [HANG]: checks why the kubelet is unresponsive or cannot reach the API. HANG is the `hang`
 # that the previous call reported. Read-only, takes no lock.
-# uses: kubelet-credentials kubelet-stalled unit-dependencies
+# uses: kubelet-client-files kubelet-stalled unit-dependencies
 
 NODE=$1
 cpr::expect_node "$NODE"

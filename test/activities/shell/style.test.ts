@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { filesOf, sources } from '../../../activities/shell/scripts.ts';
+import { filesOf, librariesOf, sources } from '../../../activities/shell/scripts.ts';
 import { platformNames } from '../../../domain/platform/platform.ts';
 import { nodeScripts } from '../../../domain/run/node-scripts.ts';
 import { type Scope, scopesOf } from '../support/shell-scopes.ts';
@@ -9,7 +9,7 @@ import { type Scope, scopesOf } from '../support/shell-scopes.ts';
 const scopes = new Map([...sources].map(([file, text]) => [file, scopesOf(text)]));
 const functionsIn = (file: string) => scopes.get(file)!.slice(1);
 const libraries = [...sources.keys()].filter((file) => file.startsWith('shell/lib/'));
-const platformLibraries = platformNames.map((name) => `shell/lib/platform/${name}.sh`);
+const platformLibraries = platformNames.flatMap(librariesOf);
 const dispatcher = 'shell/lib/platform/platform.sh';
 const isUpperCase = (name: string) => name === name.toUpperCase();
 /** Set by bash or by the worker. */
@@ -81,12 +81,15 @@ test('libraries have upper-case globals, and functions with a namespace and one 
   assertNone(names.filter((name, index) => names.indexOf(name) !== index && name !== 'cpr::before_failure'));
 });
 
-const publicIn = (file: string, namespace: string) =>
-  functionsIn(file).flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? []);
+const publicIn = (files: string[], namespace: string) =>
+  files
+    .flatMap(functionsIn)
+    .flatMap(({ name }) => new RegExp(`^${namespace}::([a-z].*)`).exec(name)?.[1] ?? [])
+    .toSorted();
 
 test('each platform library defines exactly the platform functions', () => {
   for (const name of platformNames)
-    assert.deepEqual(publicIn(`shell/lib/platform/${name}.sh`, name), publicIn(dispatcher, 'platform'));
+    assert.deepEqual(publicIn(librariesOf(name), name), publicIn([dispatcher], 'platform'));
 });
 
 function matches(pattern: RegExp, except: string[] = []): string[] {
