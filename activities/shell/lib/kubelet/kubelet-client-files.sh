@@ -72,6 +72,10 @@ kubelet::find_client_files() {
 kubelet::report_client_files() {
     local number file CERTS_TESTED=0
     unset API_URL
+    # Each test would wait for the same server that the identity check has just failed to reach.
+    if [[ $IDENTITY_DETAIL =~ no\ (response\ within|route\ to\ host) ]]; then
+        CERTS_TESTED=3
+    fi
     for number in "${!CLIENT_CERT_FILES[@]}"; do
         file=${CLIENT_CERT_FILES[number]}
         cpr::report "client.$number.path" "${file#"$ROOT"}"

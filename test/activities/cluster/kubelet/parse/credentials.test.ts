@@ -196,6 +196,19 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
+  it('are not tried on a server that did not respond to the identity check', async (t) => {
+    const node = fakeNode(t);
+    put(node, 'kubelet-client-1.pem', pemOf(await certificate(nodeSubject)));
+    symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
+    node.write('fake/hangs-6443', '');
+    const { clientFiles } = await observeKubelet(node);
+    assert.deepEqual(
+      clientFiles.map(({ keyMatches, accepted }) => [keyMatches, accepted]),
+      [[true, 'unknown']],
+    );
+    assert.doesNotMatch(node.read('fake/arguments'), /--cert .*selfsubjectreviews/);
+  });
+
   it('reuse the identity check for the current certificate', async (t) => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-1.pem', pemOf(await certificate(nodeSubject)));
