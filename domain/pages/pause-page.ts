@@ -2,7 +2,7 @@ import type { PauseState } from '../approvals/pause.ts';
 import { releasePayload } from '../approvals/validate-pause.ts';
 import { block, clock, paragraphs, safe } from './markdown.ts';
 import { refusedMessages, signerText } from './parts.ts';
-import { jsonBlock, menuFor, reloadHint, copyableWord } from './waiting.ts';
+import { copyableWord, jsonBlock, menuFor, reloadHint } from './waiting.ts';
 
 /** Renders a pause for "Current details" in the Web UI: who paused recoveries, why, and how to resume them. */
 export function renderPausePage(state: PauseState): string {

@@ -7,7 +7,7 @@ import { refusedMessages } from './parts.ts';
 import { diffBlock, planTable, scriptList, successCriteria } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
 import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
-import { menuFor, copyableWord, waitingSections } from './waiting.ts';
+import { copyableWord, menuFor, waitingSections } from './waiting.ts';
 
 /**
  * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.

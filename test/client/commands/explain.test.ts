@@ -103,13 +103,8 @@ describe('cpr explain', () => {
   it('fits a terminal of 80 columns, except for code, and shows no Markdown', async () => {
     // Every other topic is a part of a page, below a title of its own.
     const longestTitles = manual.toSorted((one, other) => other.name.length - one.name.length).slice(0, 20);
-    const firstTopics = Map.groupBy(
-      manual.filter(({ isPage }) => !isPage),
-      ({ page }) => page,
-    )
-      .values()
-      .map(([first]) => first!);
-    for (const { name } of [...manual.filter(({ isPage }) => isPage), ...longestTitles, ...firstTopics]) {
+    const pagesAndFirstParts = manual.filter(({ isPage }, at) => isPage || manual[at - 1]?.isPage);
+    for (const { name } of [...pagesAndFirstParts, ...longestTitles]) {
       const { out } = await cpr(`explain ${name.replaceAll(/[^\w -]/g, ' ')}`);
       assert.doesNotMatch(out, /```/, name);
       for (const line of out.split('\n').filter((each) => !each.startsWith('    '))) {

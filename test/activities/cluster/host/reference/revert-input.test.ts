@@ -12,12 +12,12 @@ const { items, compared } = await compareWith({
 const { sha256, id } = items.find(({ defect }) => defect)!;
 const files = [path, sha256, id];
 const readsMaster = { message: 'the master was read again' };
+const run = () => Promise.reject(new Error(readsMaster.message));
 
 /** Prepares the revert after a recheck that has compared master-0 of the cluster `fake`. */
 function afterRecheck(t: TestContext) {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   keepComparison('fake', 'master-0', compared);
-  const run = () => Promise.reject(new Error(readsMaster.message));
   return ({ name = 'fake', node = 'master-0', approved = files } = {}) => {
     const cluster = { ...clusterWith(node), name, platform: 'kubeadm' as const };
     return revertInput({ cluster, transport: { run, stream: run }, signal: t.signal }, node, approved);
