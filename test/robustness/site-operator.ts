@@ -9,6 +9,8 @@ import type { Site } from './site.ts';
 
 /** Uses `cpr diagnose`, `cpr recover`, `cpr approve` and `cpr resolve`. */
 export class SiteOperator extends Operator<Site> {
+  #recommended: string | undefined;
+
   protected async attempt() {
     const { code, stdout } = await this.session.cpr('diagnose', '-o', 'json');
     if (code === 0) return 'healthy';
@@ -24,6 +26,7 @@ export class SiteOperator extends Operator<Site> {
     for (const cause of causes) {
       const { remedy, fix = '' } = cause;
       if ('runbook' in remedy) {
+        this.#recommended = remedy.runbook;
         const command = remedy.runbook === 'Cleanup' ? 'clean' : 'recover';
         if (!tried.has(command) && (await this.#request(command))) return true;
         tried.add(command);
@@ -40,7 +43,7 @@ export class SiteOperator extends Operator<Site> {
     const { cpr, lab, state } = this.session;
     const before = await state();
     const started = await cpr(command, '--by=ada', '--timeout=60s', ...flags);
-    if ((await state())?.firstRun === before?.firstRun) return await this.follow(started.screen);
+    if ((await state())?.firstRun === before?.firstRun) return await this.#followError(started.screen, flags);
     const { runbook, outcome, steps } = await this.#attend(started.screen);
     const { status, reason = '', sentence, handOver, evidence } = outcome!;
     const ending = `${runbook} ${status} ${reason}`.trim();
@@ -53,6 +56,14 @@ export class SiteOperator extends Operator<Site> {
     const intact = flags.length === 0 && intactFlags(advice, sentence, lab);
     if (intact) return await this.#request(command, ...intact);
     return (await (status === 'refused' ? this.followRefusal(advice) : this.follow(advice))) || hasActed;
+  }
+
+  /** If slow masters keep `cpr recover` from choosing a runbook, it asks for one, which the diagnosis has named. */
+  #followError(screen: string, flags: string[]): Promise<boolean> {
+    const asksForRunbook = flags.length === 0 && /select\s+a\s+runbook\s+with/.test(screen);
+    return asksForRunbook && this.#recommended
+      ? this.#request('recover', `--runbook=${this.#recommended}`)
+      : this.follow(screen);
   }
 
   /** Answers the open run's questions until it ends. */
