@@ -31,6 +31,8 @@ export interface WorkerRequest {
   confirmationWaitMs?: number | undefined;
   /** Also keeps the watchdogs of earlier repairs from making changes. */
   isDryRun: boolean;
+  /** No change begins before this resolves. */
+  changesAllowed: Promise<void>;
   progress: Progress;
   /** Once it aborts, no further change begins. */
   signal: AbortSignal;
@@ -105,10 +107,15 @@ export function guardChanges({
   state,
   lock,
   isDryRun,
+  changesAllowed,
   signal,
-}: Pick<WorkerRequest, 'state' | 'lock' | 'isDryRun' | 'signal'>): ChangeGuard['beforeChange'] {
+}: Pick<
+  WorkerRequest,
+  'state' | 'lock' | 'isDryRun' | 'changesAllowed' | 'signal'
+>): ChangeGuard['beforeChange'] {
   return async (cluster) => {
     const { info, cancelled } = Context.current();
+    await Promise.race([changesAllowed, cancelled]);
     // Wait until the worker stops and cancels this attempt, which returns the attempt to Temporal.
     if (signal.aborted || isDryRun) await cancelled;
     if (!isApprovedRepair(state.record, info) && !isOwnGuard(state.record, info, cluster))

@@ -19,6 +19,8 @@ export interface Engine {
   client: Session['client'];
   signer: RescueServer['signer'];
   lock: HeldLock;
+  /** With `--resolve abort`, changes wait for this call, so that the repair cannot move on before it gets the abort. */
+  allowChanges: () => void;
 }
 
 /**
@@ -40,6 +42,8 @@ export async function withEngine(
   const { signal } = context.io;
   const encryption = await openEncryption(state);
   if (encryption.hasPlainRuns) printNote(context, wrap(plainRunsWarning));
+  const { promise: changesAllowed, resolve: allowChanges } = Promise.withResolvers<void>();
+  if (options.resolve !== 'abort') allowChanges();
   const request = {
     cluster,
     state,
@@ -49,6 +53,7 @@ export async function withEngine(
     signal,
     confirmationWaitMs: options.confirmationWait,
     isDryRun: options.dryRun === true,
+    changesAllowed,
     progress: progressOf(context),
   };
   let working: Promise<void> | undefined;
@@ -58,7 +63,9 @@ export async function withEngine(
     const session = await connect({ address, env, dataConverter: encryption.dataConverter });
     const gateway = gatewayOf(session, ownWorkerWait);
     printNote(context, '');
-    await work({ gateway, client: session.client, signer, lock }).finally(() => gateway.close());
+    await work({ gateway, client: session.client, signer, lock, allowChanges }).finally(() =>
+      gateway.close(),
+    );
   };
   try {
     await withRescueWorker(request, async (server) => {

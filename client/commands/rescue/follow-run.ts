@@ -28,6 +28,7 @@ export async function followRun(rescue: Rescue, engine: Engine, run: RunRef): Pr
     (phase === 'waiting-for-approval' && gate !== undefined && missingApprovals(gate) > 0) ||
     (blocked !== undefined && blocked.nonce !== answered?.blocked?.nonce);
   await resolveInterruption(rescue, engine, run);
+  engine.allowChanges();
   for (;;) {
     const state = await watchRun(context, watched, run, { from: answered, until: needsAnswer }).catch(
       (error: unknown) => {

@@ -40,6 +40,8 @@ export function repairCluster(
         if (!hasSucceeded(last) && !hasFaultEnded(rescue)) return;
       }
     } finally {
+      // The watchdogs must revert their overrides even if an abort could not be sent.
+      engine.allowChanges();
       await settleWatchdogs(rescue, engine);
     }
   });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
@@ -164,15 +165,42 @@ describe('the lock on the masters', () => {
     const { state, hold } = await (await twoMasters(t)).person('ada');
     await using lock = await hold();
     await state.update({ approved: ['other', 'approved'], isRepairing: true });
-    const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
+    const guard = guardChanges({
+      state,
+      lock,
+      isDryRun: false,
+      changesAllowed: Promise.resolve(),
+      signal: t.signal,
+    });
     await inRun('approved').run(guard, 'prod');
     await assert.rejects(inRun('other').run(guard, 'prod'), /was not approved/);
+  });
+
+  it('holds back a change until an abort has been sent', async (t) => {
+    const { state, hold } = await (await twoMasters(t)).person('ada');
+    await using lock = await hold();
+    await state.update({ approved: ['approved'], isRepairing: true });
+    const confirm = t.mock.method(lock, 'confirm', async () => {});
+    const { promise: changesAllowed, resolve: allowChanges } = Promise.withResolvers<void>();
+    const guard = guardChanges({ state, lock, isDryRun: false, changesAllowed, signal: t.signal });
+    const change = inRun('approved').run(guard, 'prod');
+    await setImmediate();
+    assert.equal(confirm.mock.callCount(), 0);
+    allowChanges();
+    await change;
+    assert.equal(confirm.mock.callCount(), 1);
   });
 
   it("permits a guard's workflow ID only to fence and add members, and only while a guard may be open", async (t) => {
     const { state, hold } = await (await twoMasters(t)).person('ada');
     await using lock = await hold();
-    const guard = guardChanges({ state, lock, isDryRun: false, signal: t.signal });
+    const guard = guardChanges({
+      state,
+      lock,
+      isDryRun: false,
+      changesAllowed: Promise.resolve(),
+      signal: t.signal,
+    });
     async function permitted(runId: string) {
       const workflowExecution = { workflowId: guardWorkflowId('prod', nodeRunId(runId)), runId: 'guard' };
       const names = [];
