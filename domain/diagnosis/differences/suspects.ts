@@ -1,5 +1,6 @@
 import { components, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { isReset } from '../configuration/machine.ts';
 import { isStorageError } from '../configuration/runtime-state.ts';
 import type { Finding, FindingCode } from '../finding.ts';
 import { faultsIn } from '../repairs/faults.ts';
@@ -38,7 +39,6 @@ const explained: Table = {
   KubeletHung: ['kubelet'],
   KubeletClientCredentialLost: ['kubelet'],
   KubeletAuthenticationFault: ['kubelet'],
-  MasterReset: ['kubelet'],
   EtcdStartedEmpty: ['etcd'],
   EtcdSplit: ['etcd'],
   EtcdDataUnreadable: ['etcd'],
@@ -60,6 +60,8 @@ const explained: Table = {
 export function suspectsOf(cause: Finding, master: MasterObservation): readonly Program[] {
   const listed = symptoms[cause.code] ?? explained[cause.code];
   if (!listed || cause.endsByItself || (cause.node ?? master.name) !== master.name) return [];
+  // A master that was reset lacks every file, and must join again whichever of them is restored.
+  if (isReset(master)) return [];
   if (cause.code === 'ConfigurationStuck' && cause.node === undefined) return [];
   const blamed = cause.misconfiguration ? faultsIn(cause, master).map(({ program }) => program) : [];
   if (blamed.length > 0) return blamed;

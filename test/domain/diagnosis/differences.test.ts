@@ -49,6 +49,10 @@ const apiExits =
   (on) =>
     on.exit(api, error);
 const etcdExits: Break = (on) => on.exit('etcd', 'something new');
+const reset: Break = (on) => {
+  on.stop('kubelet', 'disabled');
+  Object.assign(on.config, { manifests: [], hasState: false });
+};
 
 function causeOf(fault: Break, ...items: Difference[]) {
   const causes = diagnoseOutage(withDifferences(fault, ...items)).filter(
@@ -299,4 +303,16 @@ it('a move that was begun by hand is not reverted to the address that the master
     expected: ['- --advertise-address=10.78.0.11'],
   });
   assert.equal(causeOf(moved, edit).blamed, undefined);
+});
+
+it('no missing file is blamed on a master that was reset', () => {
+  const path = '/var/lib/kubelet/config.yaml';
+  const missing = difference('config', {
+    path,
+    sha256: 'missing',
+    readBy: ['kubelet'],
+    defect: 'is missing',
+  });
+  const { code, blamed } = causeOf(reset, missing);
+  assert.deepEqual([code, blamed], ['MasterReset', undefined]);
 });
