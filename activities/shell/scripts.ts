@@ -33,6 +33,7 @@ export const sources = new Map(
 const paths = new Map([...sources.keys()].map((path) => [basename(path), path]));
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 const encoded = new Map<string, Buffer>();
+const hashes = new Map<NodeScriptName, string>();
 
 /** The paths of a script's files, in order: each library once, after those that it uses, and then the script. */
 export function filesOf(name: NodeScriptName): string[] {
@@ -55,8 +56,17 @@ function usedBy(text: string): string[] {
 
 /** SHA-256 of each assembled script. An approval covers this code; `docs/node-access.md` shows how to verify it. */
 export function scriptHashes(): Record<NodeScriptName, string> {
-  const hashes = nodeScripts.map((name) => [name, sha256(codeOf(name))]);
-  return Object.fromEntries(hashes) as Record<NodeScriptName, string>;
+  return Object.fromEntries(nodeScripts.map((name) => [name, hashOf(name)])) as Record<
+    NodeScriptName,
+    string
+  >;
+}
+
+/** Each recheck needs all hashes, and the scripts are several megabytes together. */
+function hashOf(name: NodeScriptName): string {
+  const hash = hashes.get(name) ?? sha256(codeOf(name));
+  hashes.set(name, hash);
+  return hash;
 }
 
 /** The assembled script in this version. */
@@ -72,7 +82,7 @@ export function codeOf(name: NodeScriptName): string {
  */
 export function codeWithHash(name: NodeScriptName, hash: string | undefined): string | undefined {
   if (hash === undefined || !/^[0-9a-f]{64}$/.test(hash)) return undefined;
-  if (sha256(codeOf(name)) === hash) return codeOf(name);
+  if (hashOf(name) === hash) return codeOf(name);
   return releasedCode(name, hash);
 }
 
