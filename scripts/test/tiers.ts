@@ -48,6 +48,7 @@ export const TIERS: readonly Tier[] = [
   {
     name: 'activities',
     description: 'activities on fake APIs and fake nodes, and fuzzed parsers',
+    onRequest: true,
     suites: [
       suite('activities/{cluster/etcd,etcd-quorum-restore,etcd-recovery}/**/*', 'client/rescue/*'),
       suite(
