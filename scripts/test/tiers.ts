@@ -46,6 +46,18 @@ export const TIERS: readonly Tier[] = [
     run: inParallel,
   },
   {
+    name: 'temporal',
+    description: 'the engine and the runbooks on a Temporal server',
+    suites: [suite('temporal/engine/**/*', `temporal/runbooks/*/@(${OUTCOMES})`)],
+    run: onTemporal,
+  },
+  {
+    name: 'smoke',
+    description: 'a real recovery and backups on a single kubeadm master',
+    suites: [suite('smoke/*')],
+    run: onLab,
+  },
+  {
     name: 'activities',
     description: 'activities on fake APIs and fake nodes, and fuzzed parsers',
     onRequest: true,
@@ -59,18 +71,6 @@ export const TIERS: readonly Tier[] = [
       suite('fuzz/*'),
     ],
     run: inParallel,
-  },
-  {
-    name: 'temporal',
-    description: 'the engine and the runbooks on a Temporal server',
-    suites: [suite('temporal/engine/**/*', `temporal/runbooks/*/@(${OUTCOMES})`)],
-    run: onTemporal,
-  },
-  {
-    name: 'smoke',
-    description: 'a real recovery and backups on a single kubeadm master',
-    suites: [suite('smoke/*')],
-    run: onLab,
   },
   {
     name: 'installed',
