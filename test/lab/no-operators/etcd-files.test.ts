@@ -4,6 +4,7 @@ import { parseStatus } from '../../../activities/cluster/etcd/parse/etcdctl.ts';
 import { inspectMaster } from '../../../activities/etcd-quorum-restore/inspect.ts';
 import { transportTo } from '../../../activities/index.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
 import { openLab } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { testPrepareRestore } from '../support/prepare-restore.ts';
@@ -19,6 +20,12 @@ test('inspecting the files of a real etcd gives the same values that etcd report
   const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
   const readStatus = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
   t.after(() => on(lab, node, 'rm', '-f', snapshot));
+
+  // The data is dated by the kubelets' Leases, and the nodes of a new lab are Ready before they have one.
+  const hasLease = async () =>
+    (await lab.kubectl(['get', 'leases', '-n', 'kube-node-lease', '-o', 'name'])).includes(node) ||
+    'it has none';
+  await waitUntil(`${node} has a Lease`, hasLease, { withinMs: 60_000 });
 
   const before = await readStatus();
   await lab.etcdctl(node, ['snapshot', 'save', snapshot]);

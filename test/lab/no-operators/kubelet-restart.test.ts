@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
+import { runtimeUnit } from '../../../lab/faults/shared/kubelet-unit.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { labUp } from '../../../lab/lab.ts';
@@ -51,7 +52,7 @@ const cases = [
     fault: 'runtime-hung',
     node: 'master-2',
     script: 'restart-runtime',
-    acts: [savedDiagnostics, /^restarted containerd$/, concluded],
+    acts: [savedDiagnostics, /^restarted crio$/, concluded],
   },
   {
     fault: 'kubelet-hung',
@@ -66,6 +67,7 @@ for (const { fault, node, script, acts } of cases) {
     await fixture.endRecovery();
     const isMaster = lab.masters.includes(node);
     const containers = await containersOn(node);
+    assert.ok(!isMaster || containers.length > 0, 'a master runs containers');
     await (isMaster ? whileBroken : withFault)(lab, fault, node, async () => {
       const first = await fixture.startWorker({ path: shim.directory });
       // A worker node is not inspected until its Node becomes Unknown.
@@ -115,7 +117,7 @@ for (const [fault, what] of [
 test('a stopped container runtime is started together with the kubelet', async () => {
   await fixture.endRecovery();
   await whileBroken(lab, 'kubelet-stopped', 'master-1', async () => {
-    await on(lab, 'master-1', 'systemctl', 'stop', 'containerd');
+    await on(lab, 'master-1', 'systemctl', 'stop', runtimeUnit(lab));
     const worker = await fixture.startWorker();
     const recovery = await recover('master-1');
     await approve(recovery);
@@ -123,7 +125,7 @@ test('a stopped container runtime is started together with the kubelet', async (
     await worker.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(
-      (await on(lab, 'master-1', 'systemctl', 'is-active', 'containerd', 'kubelet')).trim(),
+      (await on(lab, 'master-1', 'systemctl', 'is-active', runtimeUnit(lab), 'kubelet')).trim(),
       'active\nactive',
     );
   });
@@ -163,8 +165,8 @@ async function remediesOf(node: string): Promise<string[]> {
   return [...new Set(named)];
 }
 
-/** The IDs of the running containers, read from the shim processes because containerd may be unresponsive. */
+/** The IDs of the running containers, read from their monitors because CRI-O may be unresponsive. */
 async function containersOn(node: string): Promise<string[]> {
-  const { stdout } = await lab.sh(node, ['pgrep', '-af', '^/usr/bin/containerd-shim']);
-  return [...stdout.matchAll(/ -id ([0-9a-f]{64}) /g)].map(([, id = '']) => id).toSorted();
+  const { stdout } = await lab.sh(node, ['pgrep', '-af', '^/usr/bin/conmon']);
+  return [...stdout.matchAll(/ -c ([0-9a-f]{64}) /g)].map(([, id = '']) => id).toSorted();
 }

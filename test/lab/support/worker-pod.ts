@@ -20,10 +20,16 @@ interface Deployment {
   };
 }
 
-/** Imports an image archive into containerd on a master. */
+/** CRI-O has no import command, but shares its storage with skopeo, which cannot read an archive from a pipe. */
+const IMPORT_INTO_CRI_O = `cat >/var/tmp/image.tar
+  name=$(tar -xOf /var/tmp/image.tar manifest.json | jq -r '.[0].RepoTags[0]')
+  skopeo copy oci-archive:/var/tmp/image.tar "containers-storage:$name"
+  rm /var/tmp/image.tar`;
+
+/** Imports an image archive into the container runtime of a master. */
 export async function importImage(lab: Lab, node: string, file: string): Promise<void> {
-  const argv = ['ctr', '-n', 'k8s.io', 'images', 'import', '-'];
-  const { code, stderr } = await lab.sh(node, argv, { input: readFileSync(file) });
+  const script = lab.runtime === 'cri-o' ? IMPORT_INTO_CRI_O : 'ctr -n k8s.io images import -';
+  const { code, stderr } = await lab.sh(node, ['bash', '-ec', script], { input: readFileSync(file) });
   assert.equal(code, 0, stderr);
 }
 
