@@ -3,6 +3,8 @@
 
 # Whether the API server accepts the kubelet's kubeconfig (yes, rejected, unknown), why, and as whom.
 declare IDENTITY_ACCEPTED IDENTITY_DETAIL IDENTITY_NAME IDENTITY_GROUPS
+# Whether that request timed out or found no route (yes, no).
+declare API_UNREACHABLE
 # The kubelet's certificate files, the target of KUBELET_CERT, and how many were tested against the API server.
 declare CLIENT_CERT_FILES CURRENT_CERT_FILE CERTS_TESTED
 
@@ -73,7 +75,7 @@ kubelet::report_client_files() {
     local number file CERTS_TESTED=0
     unset API_URL
     # Each test would wait for the same server that the identity check has just failed to reach.
-    if [[ $IDENTITY_DETAIL =~ no\ (response\ within|route\ to\ host) ]]; then
+    if [ "$API_UNREACHABLE" = yes ]; then
         CERTS_TESTED=3
     fi
     for number in "${!CLIENT_CERT_FILES[@]}"; do

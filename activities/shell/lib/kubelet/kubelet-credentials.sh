@@ -119,6 +119,7 @@ kubelet::parse_identity() {
 kubelet::read_identity() {
     IDENTITY_ACCEPTED=unknown
     IDENTITY_DETAIL=''
+    API_UNREACHABLE=no
     IDENTITY_NAME=''
     IDENTITY_GROUPS=''
     case "$HTTP_STATUS $CURL_EXIT_CODE" in
@@ -137,6 +138,7 @@ kubelet::read_identity() {
         ;;
     '000 28')
         IDENTITY_DETAIL='no response within 4 s'
+        API_UNREACHABLE=yes
         return
         ;;
     esac
@@ -180,6 +182,8 @@ kubelet::read_identity_with_kubectl() {
     if grep -qE 'Unauthorized|must be logged in' "$WORK_DIR/why"; then
         IDENTITY_ACCEPTED=rejected
         IDENTITY_DETAIL=Unauthorized
+    elif grep -q 'no route to host' "$WORK_DIR/why"; then
+        API_UNREACHABLE=yes
     fi
 }
 
