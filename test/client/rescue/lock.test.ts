@@ -59,6 +59,12 @@ function inRun(runId: string, status = { name: 'RUNNING' }) {
   return new MockActivityEnvironment(info, { client, logger: new DefaultLogger('ERROR') });
 }
 
+type GuardOptions = Parameters<typeof guardChanges>[0];
+
+function guardOf(t: TestContext, options: Pick<GuardOptions, 'state' | 'lock'> & Partial<GuardOptions>) {
+  return guardChanges({ isDryRun: false, changesAllowed: Promise.resolve(), signal: t.signal, ...options });
+}
+
 describe('the lock on the masters', () => {
   it("keeps a second rescue and a site's worker out, until it is released", async (t) => {
     const { person, access, locked } = await twoMasters(t);
@@ -165,13 +171,7 @@ describe('the lock on the masters', () => {
     const { state, hold } = await (await twoMasters(t)).person('ada');
     await using lock = await hold();
     await state.update({ approved: ['other', 'approved'], isRepairing: true });
-    const guard = guardChanges({
-      state,
-      lock,
-      isDryRun: false,
-      changesAllowed: Promise.resolve(),
-      signal: t.signal,
-    });
+    const guard = guardOf(t, { state, lock });
     await inRun('approved').run(guard, 'prod');
     await assert.rejects(inRun('other').run(guard, 'prod'), /was not approved/);
   });
@@ -182,7 +182,7 @@ describe('the lock on the masters', () => {
     await state.update({ approved: ['approved'], isRepairing: true });
     const confirm = t.mock.method(lock, 'confirm', async () => {});
     const { promise: changesAllowed, resolve: allowChanges } = Promise.withResolvers<void>();
-    const guard = guardChanges({ state, lock, isDryRun: false, changesAllowed, signal: t.signal });
+    const guard = guardOf(t, { state, lock, changesAllowed });
     const change = inRun('approved').run(guard, 'prod');
     await setImmediate();
     assert.equal(confirm.mock.callCount(), 0);
@@ -194,13 +194,7 @@ describe('the lock on the masters', () => {
   it("permits a guard's workflow ID only to fence and add members, and only while a guard may be open", async (t) => {
     const { state, hold } = await (await twoMasters(t)).person('ada');
     await using lock = await hold();
-    const guard = guardChanges({
-      state,
-      lock,
-      isDryRun: false,
-      changesAllowed: Promise.resolve(),
-      signal: t.signal,
-    });
+    const guard = guardOf(t, { state, lock });
     async function permitted(runId: string) {
       const workflowExecution = { workflowId: guardWorkflowId('prod', nodeRunId(runId)), runId: 'guard' };
       const names = [];
