@@ -163,7 +163,7 @@ function hostFault({ master, kubelet, observation }: ObservedKubelet): Assessmen
 
 /** A network fault is a host fault too, but it is checked last: the log covers 15 minutes, so it may have cleared. */
 function networkFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
-  const why = apiUnreachableReason(kubelet, kubelet.identity.accepted === 'yes');
+  const why = apiUnreachableReason(kubelet, kubelet.identity);
   if (why === undefined) return undefined;
   const sentence = `the kubelet on ${master.name} cannot reach the API server: ${why}`;
   return { ...assessment('ailing', 'hostFault', sentence), fault: 'cut-off' };

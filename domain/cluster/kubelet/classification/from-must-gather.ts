@@ -23,7 +23,7 @@ export function classifyFromMustGather(master: MasterObservation, observation: O
     const sentence = `the API server does not accept the credential of the kubelet on ${name}`;
     return { standing: 'lost', sentence };
   }
-  const why = log && apiUnreachableReason(log, false);
+  const why = log && apiUnreachableReason(log);
   if (why !== undefined) {
     const sentence = `the kubelet on ${name} cannot reach the API server: ${why}`;
     return { standing: 'ailing', fault: 'cut-off', sentence };

@@ -27,6 +27,15 @@ test('of several connection errors, the root cause is reported', () => {
   assert.match(sentence, /DNS/);
 });
 
+test('an earlier fault in the log does not hide the one that the node has now', () => {
+  const { sentence } = classifyUnresponsive((kubelet) => {
+    const detail = 'exit code 1: The connection to the server api-int.lab.test:6443 was refused';
+    kubelet.identity = { accepted: 'unknown', detail };
+    Object.assign(kubelet.apiFaults!, { dns: 36, timedOut: 24, refused: 19 });
+  });
+  assert.match(sentence, /refused/);
+});
+
 test('if the node itself can reach the API, the kubelet’s connection must be dead', () => {
   const { sentence } = classifyUnresponsive((kubelet) => (kubelet.apiFaults!.timedOut = 9));
   assert.match(sentence, /dead connection/);
