@@ -23,7 +23,7 @@ jobs:
           - name: unit
             tiers: check fast activities temporal node-scripts runbooks
           - name: integration
-            tiers: installed crashes integrations generated
+            tiers: installed crashes worker integrations generated
           - name: openshift
             tiers: e2e-openshift e2e-restore
           - name: kubeadm

@@ -19,8 +19,10 @@ export interface Tier {
   run: Runner;
 }
 
-/** The main test file of each runbook, which `npm test` runs. The tier `runbooks` has all others. */
+/** The main test file of each runbook, which `npm test` runs. The tier `runbooks` has the others. */
 const OUTCOMES = 'outcomes|renewal|etcd-space|kubelet-restart';
+
+const EXAMPLE = 'rotate-encryption-key*';
 
 /** In the order in which they run. A test checks that every test file is in one of them. */
 export const TIERS: readonly Tier[] = [
@@ -100,7 +102,7 @@ export const TIERS: readonly Tier[] = [
     name: 'runbooks',
     description: 'approvals, refusals and aborts on a Temporal server',
     onRequest: true,
-    suites: [suite('temporal/approvals/**/*', `temporal/runbooks/*/!(${OUTCOMES})`)],
+    suites: [suite('temporal/approvals/**/*', `temporal/runbooks/*/!(${OUTCOMES}|${EXAMPLE})`)],
     run: onTemporal,
   },
   {
@@ -111,10 +113,10 @@ export const TIERS: readonly Tier[] = [
     run: onTemporal,
   },
   {
-    name: 'integrations',
-    description: 'the CLI, worker, page and triggers on a Temporal server',
+    name: 'worker',
+    description: 'the CLI, the worker and upgrades on a Temporal server',
     onRequest: true,
-    suites: [suite('temporal/!(approvals|engine|runbooks|generated)/**/*')],
+    suites: [suite('temporal/{client,health-check,overrides,worker}/**/!(practice*)')],
     run: onTemporal,
   },
   {
@@ -130,6 +132,19 @@ export const TIERS: readonly Tier[] = [
     onRequest: true,
     suites: [suite('e2e/quorum-restore')],
     run: onLab,
+  },
+  {
+    name: 'integrations',
+    description: 'the page, triggers, alerts, backups, practice and the example',
+    onRequest: true,
+    suites: [
+      suite(
+        'temporal/{backups,lab,notification,page,reports,triggers}/**/*',
+        'temporal/{client,worker}/practice*',
+        `temporal/runbooks/custom/${EXAMPLE}`,
+      ),
+    ],
+    run: onTemporal,
   },
   {
     name: 'generated',
