@@ -116,8 +116,9 @@ test('etcd full of live objects: the run blocks and lists the largest resource t
     const { blocked } = await untilState(recovery, (state) => state.blocked !== undefined);
     assert.ok(blocked);
     assert.match(blocked.error, /objects alone use .* Largest resource types: configmaps \(\d+ objects/);
-    // etcd accepts deletions while the alarm is raised.
-    await lab.api.send('DELETE', `${CONFIG_MAPS}?fieldSelector=metadata.name!=kube-root-ca.crt`);
+    // etcd accepts deletions while the alarm is raised. They take longer than the lab's API client waits.
+    const all = `${CONFIG_MAPS}?fieldSelector=metadata.name!=kube-root-ca.crt`;
+    await lab.kubectl(['delete', '--raw', all, '--request-timeout=60s']);
     const again = { stepId: blocked.stepId, action: 'retry', by: 'grace', reason: 'deleted' } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [again] });
     const { outcome } = await waitForResult(recovery);
