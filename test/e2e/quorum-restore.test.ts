@@ -20,7 +20,7 @@ test('EtcdQuorumRestore restores from the only survivor while every mutating act
   await requireHealthyEtcd(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await restore.break('etcd-quorum-lost', 'master-1');
+  await restore.loseQuorumExceptOn('master-1');
   await restore.recover('--runbook=EtcdQuorumRestore');
   const params = await restore.approve(t);
   assert.deepEqual([params.restore?.source.way, params.first], ['survivor', 'master-1']);

@@ -16,7 +16,7 @@ const { lab, fixture } = restore;
 const writer = writeDuringEachTest(restore);
 
 test('two masters lose their data while the third keeps running: restores from the survivor', async (t) => {
-  await restore.break('etcd-quorum-lost', 'master-1');
+  await restore.loseQuorumExceptOn('master-1');
   await restore.recover();
   const params = await restore.approve(t);
   assert.deepEqual([params.restore?.source.way, params.first], ['survivor', 'master-1']);

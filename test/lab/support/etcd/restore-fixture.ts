@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import type { QuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
+import { waitUntil } from '../../../../lab/host/wait.ts';
 import { silentProgress } from '../../../../lib/progress.ts';
 import type { RecoveryResult } from '../../../../workflows/messages.ts';
 import { keyRing } from '../../../support/approvals/signing-keys.ts';
@@ -47,6 +48,19 @@ export async function openRestoreFixture(request: LabRequest, entry: object = {}
       faultNamed(fault).break(lab, node, { progress: silentProgress() }),
     heal: (fault: string, node: string) =>
       faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
+    /**
+     * Right after the loss of quorum, the API servers' retries can keep the last member from responding in time. cpr
+     * then plans to restore from a copy of its files instead.
+     */
+    async loseQuorumExceptOn(node: string) {
+      await faultNamed('etcd-quorum-lost').break(lab, node, { progress: silentProgress() });
+      const respondsPromptly = async () => {
+        for (let count = 0; count < 10; count++)
+          await lab.etcdctl(node, ['endpoint', 'status', '--command-timeout=500ms']);
+        return true as const;
+      };
+      await waitUntil(`etcd on ${node} responds promptly`, respondsPromptly, { withinMs: 60_000 });
+    },
     async recover(...flags: string[]) {
       const { stderr } = await runCpr(fixture, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
       assert.doesNotMatch(stderr, /The diagnosis failed/);
