@@ -60,7 +60,7 @@ test('certificates that were renewed without a restart are not described as due'
 test('a fault that ends between the diagnosis and the plan is not a refusal', async (t) => {
   await apply('certificates-expiring');
   const terminal = (await admin()).start(rescue);
-  await terminal.expect(/Checks/);
+  await terminal.expect(/Cause/);
   terminal.signal('SIGSTOP');
   t.after(() => terminal.wake());
   await faultNamed('certificates-expiring').healByForce(lab, 'master-0', { progress: silentProgress() });
