@@ -284,8 +284,9 @@ async function etcdContainers(lab: Lab): Promise<Record<string, string>> {
   return Object.fromEntries(entries);
 }
 
-function isEtcdContainer({ namespace }: Container): boolean {
-  return namespace === 'openshift-etcd';
+/** The operator's installer and pruner pods in the same namespace end by themselves. */
+function isEtcdContainer({ namespace, pod }: Container): boolean {
+  return namespace === 'openshift-etcd' && pod.startsWith('etcd-');
 }
 
 function describeContainer({ name, id, restarts }: Container): string {
