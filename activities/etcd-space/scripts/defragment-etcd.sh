@@ -70,7 +70,11 @@ while [ "$DEFRAG_RUNNING" != 0 ]; do
     sleep 2
     space::measure
 done
-[ $DEFRAG_FAILED = no ] || cpr::fail "$(space::restart_advice). etcdctl reported: $(cpr::last_error "$WORK_DIR/reply")"
+if [ $DEFRAG_FAILED != no ]; then
+    # The next attempt must not mistake the restart that is advised here for an interruption.
+    rm "$MARKER"
+    cpr::fail "$(space::restart_advice). etcdctl reported: $(cpr::last_error "$WORK_DIR/reply")"
+fi
 if [ $code != 0 ] && ! [ "$DB_BYTES" -lt "$BYTES_BEFORE" ]; then
     cpr::abort unknown "the local member was not defragmented: $(cpr::last_error "$WORK_DIR/reply")"
 fi

@@ -213,6 +213,7 @@ describe('reclaiming etcd space', { concurrency: true }, () => {
         await assert.rejects(action(access, params), fails('PreconditionFailed', message));
       // etcd deletes this file at startup.
       on.remove(copy);
+      on.write('fake/restarts', '1');
       assert.equal((await defragmentNext(access, params)).changed, true);
     });
   });
