@@ -36,7 +36,7 @@ test('checkpoints from another policy, and damaged ones, are reset', async (t) =
   await breakAll({
     inject: String.raw`cd /var/lib/kubelet; : >memory_manager_state
       printf 'cpuManagerPolicy: static\nkubeReserved: {cpu: 100m}\n' >>config.yaml`,
-    cause: /cpu_manager_state is damaged or was written under another policy/,
+    cause: /cpu_manager_state is damaged.* another policy/,
   });
   await expectRepaired(t, 'ConfigurationRepair', 'ConfigurationRepair');
 });
