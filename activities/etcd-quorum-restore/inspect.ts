@@ -12,6 +12,7 @@ import { readingOf } from '../cluster/control-plane/readings.ts';
 import { observeMember } from '../cluster/etcd/observe/observe-member.ts';
 import { accessOn } from '../cluster/platform/platforms.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { isObjectGone } from '../connections/api/kubernetes-errors.ts';
 import { readNode } from '../connections/objects/reads.ts';
 import { newestStored } from '../connections/storage/stores.ts';
 import { parseNodeState, peersInInventory } from './parse-inspection.ts';
@@ -55,7 +56,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
     cluster,
     at,
     masters,
-    apiReads: read.known && !mayReadEmptyCluster(masters),
+    apiReads: read.known && read.value && !mayReadEmptyCluster(masters),
     ...(encryptedCopy && { encryptedCopy }),
     ...(!stored.known && { backupsUnreadable: stored.why }),
   };
@@ -70,7 +71,7 @@ export async function inspectEtcd(access: ClusterAccess, options: InspectOptions
 async function readFromEndpoint(
   access: ClusterAccess,
   inspecting: Promise<Inspection['masters']> | undefined,
-): Promise<Reading<unknown>> {
+): Promise<Reading<boolean>> {
   const answered = new AbortController();
   const signal = AbortSignal.any([access.signal, answered.signal]);
   const reading = readingOf(readFromEtcd({ ...access, transport: {}, signal }), 'the API');
@@ -81,9 +82,21 @@ async function readFromEndpoint(
   return await reading;
 }
 
-/** A GET without a resourceVersion is never served from the API server's cache. */
-export function readFromEtcd(access: Parameters<typeof withApi>[0]): Promise<unknown> {
-  return withApi(access, (api) => readNode(api, Object.keys(access.cluster.masters)[0] ?? ''));
+/**
+ * Returns whether any master has a Node. A master's Node may have been deleted, and a rescue may know a master only by
+ * its address. A GET without a resourceVersion is never served from the API server's cache.
+ */
+export function readFromEtcd(access: Parameters<typeof withApi>[0]): Promise<boolean> {
+  return withApi(access, async (api) => {
+    for (const master of Object.keys(access.cluster.masters))
+      try {
+        await readNode(api, master);
+        return true;
+      } catch (error) {
+        if (!isObjectGone(error)) throw error;
+      }
+    return false;
+  });
 }
 
 async function observeMaster(
