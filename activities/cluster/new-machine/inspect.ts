@@ -74,6 +74,8 @@ export async function probePorts(
 /** The checks of `kubeadm init` are those of a join, but need no credential. The address only selects the IP family. */
 function preflightConfiguration(settings: MasterSettings): string {
   const apiVersion = kubeadmApiOf(settings);
+  // Recent versions test etcd's ports by listening on the advertised address, which this machine may not have.
+  const anyAddress = { extraArgs: [{ name: 'advertise-address', value: '0.0.0.0' }] };
   const documents = [
     {
       apiVersion,
@@ -85,6 +87,7 @@ function preflightConfiguration(settings: MasterSettings): string {
       apiVersion,
       kind: 'ClusterConfiguration',
       kubernetesVersion: settings.version,
+      apiServer: apiVersion.endsWith('v1beta3') ? undefined : anyAddress,
       etcd: { local: { dataDir: settings.directories.data } },
     },
   ];

@@ -14,7 +14,11 @@ function blankMachine(t: TestContext) {
     config: { containerd: { defaultRuntimeName: 'runc', runtimes: { runc: { options: {} } } } },
   };
   const programs = {
-    kubeadm: '',
+    // Like kubeadm 1.37, which listens on the advertised address to find out whether etcd's ports are free.
+    kubeadm: `[ "$1" = init ] || exit 0
+      address=$(grep -ve --- "$5" | jq -rs '(.[1].apiServer.extraArgs[]? | select(.name == "advertise-address").value)
+        // .[0].localAPIEndpoint.advertiseAddress')
+      [ "$address" = 0.0.0.0 ] || { echo '[ERROR Port-2379]: Port 2379 is in use'; exit 1; }`,
     kubelet: '',
     ip: '',
     containerd: `echo "      sandbox = 'registry.k8s.io/pause:3.10'"`,
@@ -61,6 +65,10 @@ test("containerd 2's cgroup driver matters only while the kubelet does not ask f
 test("containerd 2's pause image is checked", async (t) => {
   const { missingImages } = await blankMachine(t).inspect('v1.34.3');
   assert.ok(missingImages.includes('registry.k8s.io/pause:3.10: not pulled yet'), missingImages.join());
+});
+
+test("etcd's ports count as free on a machine that lacks the other master's address", async (t) => {
+  assert.deepEqual((await blankMachine(t).inspect('v1.37.3')).preflight, []);
 });
 
 test('a machine without host keys and a DMI UUID has no identity', async (t) => {
