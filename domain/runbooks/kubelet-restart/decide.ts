@@ -64,10 +64,15 @@ export function decideKubeletRestart(input: KubeletRestartDecision): Decision<Ku
 function checkApi({
   observation,
   closer,
+  request,
 }: KubeletRestartDecision): KubeletRestartPreflightFailure | undefined {
   const { nodes = [], nodesUnread } = closer ?? {};
   const failure = checkApiReachable(observation);
-  if (failure) return nodes.some((one) => one.isMaster && isStalled(one)) ? undefined : failure;
+  const hasStalledMaster = nodes.some((one) => one.isMaster && isStalled(one));
+  if (failure) return hasStalledMaster ? undefined : failure;
+  // A hung runtime blocks the logs of etcd and the API server, which may then respond only from its cache. The Node
+  // would show a cordon, but that does not matter for a master that was named.
+  if (hasStalledMaster && request.node !== undefined) return undefined;
   return (
     nodesUnread &&
     preflightFailure('EvidenceIncomplete', 'could not read the Nodes', [

@@ -149,6 +149,15 @@ test('a stopped runtime and a stopped kubelet on a master are both started', asy
   assert.match(verdict.plan.steps.map(({ id }) => id).join(), /restart-runtime,restart,/);
 });
 
+test('the hung runtime of a named master is restarted although its Node cannot be read', async () => {
+  const verdict = await restartVerdict(
+    { 'master-1': { hangs: 'runtime' } },
+    ({ closer }) => (closer.nodesUnread = unknown('no response within 5 s', 'GET nodes')),
+    'master-1',
+  );
+  assert.ok(verdict.kind === 'proceed', verdict.because);
+});
+
 test('an unknown node name is refused', async () => {
   const verdict = await restartVerdict({ 'master-1': { hangs: 'kubelet' } }, undefined, 'worker-7');
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'UnknownNode');
