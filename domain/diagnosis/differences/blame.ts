@@ -49,7 +49,7 @@ export function blameOn(
   if (unusable.length > 0) return result(unusable, true);
   if (own.every(isExplained) || mayBeStarting(master, own)) return undefined;
   const likely = mostLikely(
-    candidates.filter((one) => isPlausible(one, failing, master)),
+    candidates.filter((one) => isPlausible(one, failing, master) && !wasLeaderWith(one, master)),
     master,
   );
   return result(
@@ -137,6 +137,12 @@ function isPlausible(difference: Difference, failing: Program[], master: MasterO
   if (isReadBy(difference, failing) || difference.readBy.some(isComponent)) return true;
   const runsPods = components.some((component) => respondsLocally(master, component));
   return !runsPods || failing.some((program) => isComponent(program) && wasNotStarted(master, program));
+}
+
+/** A controller that lost its Lease had held it, so the settings that its pod started with have worked. */
+function wasLeaderWith({ history, readBy }: Difference, master: MasterObservation): boolean {
+  const errors = readBy.filter(isComponent).map((one) => mainContainerOf(master, one)?.lastExit?.error);
+  return history === 'deliberate' && errors.some((error = '') => /leaderelection lost/i.test(error));
 }
 
 function wasNotStarted(master: MasterObservation, component: Component): boolean {
