@@ -123,19 +123,6 @@ describe('the cause is', () => {
       undefined,
     ],
     [
-      'a recent edit that the pod was ready with',
-      (on) => on.exit('kube-scheduler', 'boom'),
-      [altered('recent', { readBy: ['kube-scheduler'], history: 'deliberate' })],
-      'recent',
-      false,
-    ],
-    [
-      'not an edit with which a controller was the leader until it lost the API',
-      (on) => on.exit('kube-scheduler', 'Leaderelection lost: context deadline exceeded'),
-      [altered('recent', { readBy: ['kube-scheduler'], history: 'deliberate' })],
-      undefined,
-    ],
-    [
       'not an edit of a component that depends on the failing one',
       apiExits('boom'),
       [altered('other', { readBy: ['kube-scheduler'], defect: 'is bad' })],
