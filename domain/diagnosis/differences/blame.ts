@@ -11,6 +11,7 @@ import {
   respondsLocally,
   secondsSince,
 } from '../programs.ts';
+import { wasInterrupted } from './interruption.ts';
 import { errorsOn, isMentioned } from './mentions.ts';
 import { isExplained, suspectsOf } from './suspects.ts';
 
@@ -48,8 +49,9 @@ export function blameOn(
   const unusable = unusableByCpr(all, own);
   if (unusable.length > 0) return result(unusable, true);
   if (own.every(isExplained) || mayBeStarting(master, own)) return undefined;
+  const isCleared = (one: Difference) => one.history === 'deliberate' && wasInterrupted(one, observation);
   const likely = mostLikely(
-    candidates.filter((one) => isPlausible(one, failing, master) && !wasLeaderWith(one, master)),
+    candidates.filter((one) => isPlausible(one, failing, master) && !isCleared(one)),
     master,
   );
   return result(
@@ -137,12 +139,6 @@ function isPlausible(difference: Difference, failing: Program[], master: MasterO
   if (isReadBy(difference, failing) || difference.readBy.some(isComponent)) return true;
   const runsPods = components.some((component) => respondsLocally(master, component));
   return !runsPods || failing.some((program) => isComponent(program) && wasNotStarted(master, program));
-}
-
-/** A controller that lost its Lease had held it, so the settings that its pod started with have worked. */
-function wasLeaderWith({ history, readBy }: Difference, master: MasterObservation): boolean {
-  const errors = readBy.filter(isComponent).map((one) => mainContainerOf(master, one)?.lastExit?.error);
-  return history === 'deliberate' && errors.some((error = '') => /leaderelection lost/i.test(error));
 }
 
 function wasNotStarted(master: MasterObservation, component: Component): boolean {
