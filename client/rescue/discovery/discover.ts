@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { messageOf } from '../../../activities/common/failure.ts';
 import { clientFor } from '../../../activities/connections/api/kubernetes.ts';
 import { internalAddress } from '../../../activities/connections/objects/node-address.ts';
@@ -83,6 +84,7 @@ export async function discover(
     down,
     [...failures.keys()].filter(({ address }) => !first.externalEtcd.includes(address)),
   );
+  warnings.push(...unlisted.filter(({ address }) => isIP(address) !== 0).map(describeUnknownName));
   const unreachable = new Map(
     [...failures].map(([{ name = '' }, error]) => [name, { why: messageOf(error), reason: reasonOf(error) }]),
   );
@@ -110,6 +112,11 @@ function unlistedMasters(
   const hosts =
     listed.length === 0 && namedButDown.length === 0 ? unreached.map(({ address }) => address) : namedButDown;
   return hosts.map((host) => ({ name: host, address: host }));
+}
+
+/** Node scripts refuse a machine with another name than the one that they were sent to. */
+function describeUnknownName({ address }: NodeAddress): string {
+  return `The node name of ${address} is unknown, so a restore cannot fence it when it returns. Run \`cpr rescue\` again then.`;
 }
 
 async function inspectNamed(routes: Route[], context: LoginContext) {

@@ -78,7 +78,9 @@ describe('discovery without the API', () => {
     assert.match((await network.discover(0)).warnings.join(), /name all of them/);
     assert.equal(Object.keys((await network.discover(0, 1, 2)).masters).length, 3);
     node.prints('ss', `ESTAB 0 0 ${addressOf(0)}:2380 ${addressOf(1)}:41000`);
-    assert.deepEqual(Object.keys((await network.discover(0)).masters), [addressOf(1), 'master-0']);
+    const { masters, warnings } = await network.discover(0);
+    assert.deepEqual(Object.keys(masters), [addressOf(1), 'master-0']);
+    assert.match(warnings.join(), new RegExp(`node name of ${addressOf(1)} is unknown.* cannot fence`));
   });
 
   it("does not follow a copy of a master to the original's peers, unless one of them is named too", async (t) => {
