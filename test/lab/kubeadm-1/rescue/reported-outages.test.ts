@@ -22,6 +22,13 @@ test('a master keeps its Node after its hostname has changed', async (t) => {
 
 test("the endpoint's name is added to /etc/hosts, and to the template that replaces it at boot", async (t) => {
   const [name, template] = [apiIntName(lab.settings), '/etc/cloud/templates/hosts.debian.tmpl'];
+  // Without this setting, a kubeconfig that uses the name would be the fault.
+  await sh(
+    node,
+    String.raw`export KUBECONFIG=/etc/kubernetes/admin.conf
+    kubectl -n kube-system get configmap kubeadm-config -o yaml |
+      sed 's/^    clusterName: .*/&\n    controlPlaneEndpoint: ${name}:6443/' | kubectl replace -f -`,
+  );
   await breakAll({
     inject: `sed -i '/server:/s#//.*:#//${name}:#' /etc/kubernetes/*.conf; mkdir -p /etc/cloud/templates
       { echo '# a.) make changes to the master file in ${template}'; grep -v ${name} /etc/hosts; } >${template}
