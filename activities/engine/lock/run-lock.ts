@@ -56,9 +56,19 @@ export function adoptRunLock(cluster: ClusterConnection, transportOf: ClusterReg
   const lock = lockOfCurrentRun({ cluster, transport: transportOf(cluster) });
   outsideActivity(async () => {
     const isOlder = (await run.handle.describe()).startTime.getTime() < performance.timeOrigin;
-    if (isOlder && (await lock.check()).some(({ state }) => state === 'own')) hold(lock, run);
+    if (isOlder && (await isOwnLock(lock, run.handle))) hold(lock, run);
     // Errors are ignored, because a lock that is not adopted becomes stale and can then be taken over.
   }).catch(() => {});
+}
+
+/** Waits until a master responds or the run has ended, because the masters may have restarted with the worker. */
+async function isOwnLock(lock: ClusterLock, run: WorkflowHandle): Promise<boolean> {
+  for (let delayMs = POLL_MS; ; delayMs = Math.min(2 * delayMs, RENEW_MS)) {
+    const isLastTry = hasEnded(await run.describe());
+    const readings = await lock.check().catch(() => undefined);
+    if (readings || isLastTry) return readings?.some(({ state }) => state === 'own') === true;
+    await sleep(delayMs, undefined, { ref: false });
+  }
 }
 
 function currentRecovery(cluster: string): Recovery | undefined {

@@ -144,6 +144,22 @@ describe('the lock on the masters', () => {
     assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
   });
 
+  it('is released by a restarted worker that could not reach any master at first', async (t) => {
+    const { access, locked } = await twoMasters(t);
+    await createClusterLock(access, { kind: 'worker', id: 'rebooted', description: '' }).acquire();
+    const status = { name: 'RUNNING' };
+    const run = t.mock.fn(access.transport.run);
+    const refuse = async () => {
+      status.name = 'COMPLETED';
+      throw new Error('Connection refused');
+    };
+    for (const call of [0, 1]) run.mock.mockImplementationOnce(refuse, call);
+    await inRun('rebooted', status).run(async () =>
+      adoptRunLock(access.cluster, () => ({ ...access.transport, run })),
+    );
+    assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
+  });
+
   it('counts a damaged lock as held, and leaves no part of its own after a conflict', async (t) => {
     const { access, nodes, locked } = await twoMasters(t);
     nodes[1]!.write(file, '');

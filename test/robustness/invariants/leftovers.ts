@@ -8,7 +8,7 @@ import type { Fault } from '../faults.ts';
 import { requireNone } from './violation.ts';
 
 const TEMPORARY = `shopt -s nullglob
-find /tmp /var/tmp /dev/shm /run/control-plane-recovery/cluster-lock -type f
+find /tmp /var/tmp /dev/shm /{run,var/lib}/control-plane-recovery/cluster-lock -type f
 ls /etc/kubernetes/manifests | grep -vxE '(etcd|kube-(apiserver|controller-manager|scheduler)).yaml'`;
 
 /** Backups and quarantines stay on purpose, and only root may read them. */
