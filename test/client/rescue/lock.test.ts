@@ -148,7 +148,7 @@ describe('the lock on the masters', () => {
     const { access, locked } = await twoMasters(t);
     await createClusterLock(access, { kind: 'worker', id: 'rebooted', description: '' }).acquire();
     const status = { name: 'RUNNING' };
-    const run = t.mock.fn(access.transport.run);
+    const run = t.mock.fn(access.transport.run.bind(access.transport));
     const refuse = async () => {
       status.name = 'COMPLETED';
       throw new Error('Connection refused');
