@@ -65,6 +65,8 @@ export abstract class Operator<Own extends Session> {
     const findings: Finding[] = JSON.parse(json || '{}').findings ?? [];
     const causes = findings.filter(({ cause, severity }) => !cause && severity !== 'info');
     this.log(`diagnosis: ${causes.map((one) => `${one.code} ${one.node ?? ''}`.trim()).join(', ')}`);
+    // A round that passes keeps no other evidence of a wrong guess.
+    for (const { differences, sentence } of causes) if (differences?.isCertain === false) this.log(sentence);
     return causes;
   }
 
