@@ -5,6 +5,7 @@ import { type ActivityResult, verifiedResult } from '../../domain/run/activities
 import { nodeScripts } from '../../domain/run/node-scripts.ts';
 import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import { evaluateConditions } from '../../domain/run/scripted/conditions.ts';
+import { outageReads } from '../../domain/run/scripted/observation.ts';
 import type {
   RepairActivities,
   RepairScriptInput,
@@ -79,7 +80,7 @@ async function verifyRepair({ cluster, transport, signal }: ClusterAccess, input
   let checks = 0;
   const check = async () => {
     // Only some checks compare the configuration, because the comparison slows down the programs that are starting.
-    const options = { withHosts: true, withDifferences: ++checks % CHECKS_PER_COMPARISON === 0 };
+    const options = { ...outageReads, withDifferences: ++checks % CHECKS_PER_COMPARISON === 0 };
     return checkRepair(input, await observeControlPlane(cluster, transport, signal, options));
   };
   const result = await waitUntilStable(check, repairFailure, {

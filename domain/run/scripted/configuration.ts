@@ -4,8 +4,14 @@ import type { MasterObservation, Observation } from '../../cluster/observation.t
 import { valueOf } from '../../cluster/reading.ts';
 import { configurationOf } from '../../diagnosis/configuration/units.ts';
 import { describeBlame } from '../../diagnosis/differences/describe.ts';
-import { headlineOf } from '../../diagnosis/finding.ts';
-import { failureOf, programNames, respondsLocally } from '../../diagnosis/programs.ts';
+import { type Finding, headlineOf } from '../../diagnosis/finding.ts';
+import {
+  failureOf,
+  mainContainerOf,
+  programNames,
+  respondsLocally,
+  secondsSince,
+} from '../../diagnosis/programs.ts';
 import { causesIn } from '../../diagnosis/repairs/causes.ts';
 import { faultsIn } from '../../diagnosis/repairs/faults.ts';
 import { type ConfigurationRunbook, runbookFor } from '../../diagnosis/repairs/propose.ts';
@@ -150,10 +156,27 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
   ];
 }
 
+const ELECTION_SECONDS = 60;
+
+/**
+ * A restarted controller passes its health check before it has taken over the Lease. If it still has not after a
+ * minute, that is another fault, and no reason to undo the repair.
+ */
+function awaitsElection({ code, program }: Finding, master: MasterObservation): boolean {
+  return (
+    (code === 'SignerDown' || code === 'SchedulerDown') &&
+    program !== undefined &&
+    isComponent(program) &&
+    secondsSince(mainContainerOf(master, program)?.startedAt, master) < ELECTION_SECONDS
+  );
+}
+
 const controlPlaneWorks: Condition = {
   description: 'every control plane component works',
   check(master, observation) {
-    const cause = causesIn(observation).find((one) => faultsIn(one, master).length > 0);
+    const cause = causesIn(observation).find(
+      (one) => faultsIn(one, master).length > 0 || awaitsElection(one, master),
+    );
     if (cause)
       return [headlineOf(cause), ...(cause.errors ?? []).slice(0, 1).map(({ fact }) => fact)].join(': ');
     if (valueOf(master.kubelet)?.healthz !== 'answers') return 'the kubelet does not respond';

@@ -15,7 +15,7 @@ import { configurationRollback as rollback } from '../../../domain/runbooks/conf
 import { digestOf } from '../../../lib/digest.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
-import { unreachableBySsh } from '../../support/observations.ts';
+import { secondsAfter, unreachableBySsh } from '../../support/observations.ts';
 
 type Break = (on: BreakableMaster) => unknown;
 
@@ -47,6 +47,13 @@ const rejects =
     on.config.kubelet.flags = [{ flag, file: flags }];
     on.config.files = { [flags]: 'f1' };
     on.fail('kubelet', error);
+  };
+const leaderlessFor =
+  (seconds: number): Break =>
+  ({ container, host, observation: { at, functions } }) => {
+    host.units.kubelet.startedAt = secondsAfter(at, -seconds);
+    container('kube-scheduler').startedAt = secondsAfter(at, -seconds);
+    knownValue(functions!.scheduler).leaseRenewedAt = secondsAfter(at, -120);
   };
 const fileChange = (file: Partial<FileChange>): FileChange => ({
   path: manifest,
@@ -299,6 +306,11 @@ describe('the verification of a repair', () => {
   it('fails while the program does, with the same error or an unknown one', () => {
     assert.match(check(rejects('--network-plugin')).missing.join(), /unknown flag/);
     assert.match(check((on) => on.fail('kubelet', 'something else')).missing.join(), /something else/);
+  });
+
+  it('waits for a restarted scheduler to become the leader, but only for a minute', () => {
+    assert.match(check(leaderlessFor(5)).missing.join(), /the scheduler is down/);
+    assert.deepEqual(check(leaderlessFor(90)).missing, []);
   });
 
   it('names a fault that the repaired one was hiding', () => {
