@@ -1,5 +1,5 @@
 import type { Blame, Difference } from '../../cluster/host/differences.ts';
-import type { Program } from '../../cluster/host/programs.ts';
+import { isComponent, type Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { evidenceFrom } from '../../cluster/reading.ts';
 import { shellWord } from '../../shell.ts';
@@ -26,9 +26,17 @@ export function explainByDifferences(findings: Finding[], observation: Observati
   // guesses for the other masters are dropped.
   const proven = blames.filter(({ blame }) => blame.isCertain || isChosen(blame));
   return (proven.length > 0 ? proven : blames).reduceRight((all, { master, blame, own }) => {
-    const effects = own.filter((cause) => endsWithRepairOf(cause, blames.length));
-    return withCause(all, causeOf(observation.cluster, master, blame, own), effects);
+    const hang = own.find((cause) => isSeparateHang(cause, blame));
+    const related = own.filter((cause) => cause !== hang);
+    const effects = related.filter((cause) => endsWithRepairOf(cause, blames.length));
+    const ordered = all.map((one): Finding => (one === hang ? { ...one, repairFirst: true } : one));
+    return withCause(ordered, causeOf(observation.cluster, master, blame, related), effects);
   }, findings);
+}
+
+/** No static pod's settings can stop the runtime, and they cannot be reverted until it responds again. */
+function isSeparateHang({ code }: Finding, { blamed }: Blame): boolean {
+  return code === 'ContainerRuntimeHung' && blamed.every(({ readBy }) => readBy.every(isComponent));
 }
 
 function isChosen({ blamed, others }: Blame): boolean {
