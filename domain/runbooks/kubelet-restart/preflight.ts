@@ -1,6 +1,8 @@
+import { componentOfPod } from '../../cluster/host/programs.ts';
 import type { ApiFaults } from '../../cluster/kubelet/evidence.ts';
 import type { MasterObservation } from '../../cluster/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
+import { respondsLocally } from '../../diagnosis/programs.ts';
 import { checkManifests } from '../../run/preflight/masters.ts';
 import type { PriorFaults } from '../../run/prior-faults.ts';
 import { preflightFailure } from '../../run/refusals.ts';
@@ -98,7 +100,7 @@ function checkKillable({ node, seen }: StalledNode): CheckResult {
 }
 
 /**
- * Checks that no static pod would be stopped or replaced once the kubelet works again. A hung or stopped runtime cannot
+ * Checks that no working static pod would be stopped or replaced once the kubelet works again. A hung or stopped runtime cannot
  * list its pods, and stopping CRI-O also stops the kubelet, so the mirror pods show which manifests existed before.
  */
 export function checkStaticPods(
@@ -119,7 +121,12 @@ export function checkStaticPods(
       { fact: `${node.name}: mirror pods unknown`, source: target.mirrorPods.source },
     ]);
   const expected = new Set(kubelet.manifests.map(({ podName }) => `${podName}-${node.name}`));
-  const orphaned = pods.filter(({ name }) => !expected.has(name));
+  // A pod that is down loses nothing, and its manifest cannot be restored while the runtime hangs.
+  const isDown = (name: string) => {
+    const component = componentOfPod(name, node.name);
+    return component !== undefined && respondsLocally(target, component) === false;
+  };
+  const orphaned = pods.filter(({ name }) => !expected.has(name) && !isDown(name));
   if (orphaned.length === 0) return undefined;
   return preflightFailure(
     'ManifestChanged',

@@ -198,6 +198,15 @@ test('a manifest removed while only the runtime is hung is detected from its mir
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ManifestChanged', verdict.because);
 });
 
+test('a hung runtime is restarted if the pod that lacks its manifest is already down', async () => {
+  const verdict = await restartVerdict({ 'master-1': { hangs: 'runtime' } }, ({ observation }) => {
+    const kubelet = kubeletOf(observation, 'master-1');
+    kubelet.manifests = kubelet.manifests.filter(({ podName }) => podName !== 'etcd');
+    masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: 'connection refused' }, '');
+  });
+  assert.equal(verdict.kind, 'proceed', verdict.because);
+});
+
 test('a hung runtime is not restarted if the mirror pods are unknown, because the impact is unknown', async () => {
   const verdict = await restartVerdict(
     { 'master-1': { hangs: 'runtime' } },
