@@ -100,8 +100,9 @@ function checkKillable({ node, seen }: StalledNode): CheckResult {
 }
 
 /**
- * Checks that no working static pod would be stopped or replaced once the kubelet works again. A hung or stopped runtime cannot
- * list its pods, and stopping CRI-O also stops the kubelet, so the mirror pods show which manifests existed before.
+ * Checks that no working static pod would be stopped or replaced once the kubelet works again. A hung or stopped
+ * runtime cannot list its pods, and stopping CRI-O also stops the kubelet, so the mirror pods show which manifests
+ * existed before.
  */
 export function checkStaticPods(
   { node, stall, priorFaults }: StalledNode,
