@@ -168,6 +168,7 @@ function compareLines(
     const isFromPod =
       reference.generated && edit.expected.some((line) => !reference.generated?.includes(line));
     const symptoms = symptomsOf(edit, base);
+    const isNew = history === 'new' || neverWorked(reference, defect);
     const difference = wholeFile(file, {
       reference: isFromPod ? 'last working pod' : reference.origin,
       change: changeOf(edit, setting),
@@ -177,16 +178,18 @@ function compareLines(
       ...(history && { history }),
       ...(symptoms.length > 0 && { symptoms }),
       correction: base === text ? onlyThis : "the file is also rewritten in kubeadm's format",
-      ...riskOf(
-        { file, edit, setting, isNew: history === 'new', current: base, reverted: applyEdits(base, [edit]) },
-        sources,
-      ),
+      ...riskOf({ file, edit, setting, isNew, current: base, reverted: applyEdits(base, [edit]) }, sources),
     });
     return {
       difference: Object.assign(difference, shownLines(edit, reference, sources)),
       edit: { ...edit, base },
     };
   });
+}
+
+/** A record may be older than an edit that works. An edit that makes the file defective cannot have worked. */
+function neverWorked({ origin }: FileReference, defect: string | undefined): boolean {
+  return origin === 'record' && defect !== undefined;
 }
 
 function identityOf({ found, expected }: Edit): string {

@@ -15,7 +15,7 @@ export interface Reversal {
   file: TrackedFile;
   edit: Edit;
   setting: string;
-  /** The pod last worked without the edit. */
+  /** The program last worked without the edit. */
   isNew?: boolean;
   /** The file before and after. */
   current: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { drawMistake } from '../../../../../lab/faults/random/mistakes.ts';
-import { compareWith, healthyFiles } from './recorded-master.ts';
+import { compareWith, healthyFiles, withRecordOf } from './recorded-master.ts';
 
 const manifest = (name: string) => `/etc/kubernetes/manifests/${name}.yaml`;
 const [api, etcd, controllers] = ['kube-apiserver', 'etcd', 'kube-controller-manager'].map(manifest) as [
@@ -251,6 +251,26 @@ describe('a person must choose to revert', () => {
       items[0]!.consequence!,
       /use the data in \/var\/lib\/etcd, and not that in \/var\/lib\/etcd-restored/,
     );
+  });
+});
+
+async function withAuditPolicy(policy: string) {
+  const text = healthyFiles.get(api)!.replace(/(?<=--audit-policy-file=).*/, policy);
+  const { items } = await compareWith({ [api]: text }, undefined, withRecordOf(api));
+  return items.find(({ reference }) => reference === 'record')!;
+}
+
+describe('an auditing setting that differs from the record', () => {
+  it('is reverted without a choice if the pod cannot start with it', async () => {
+    const { defect, consequence } = await withAuditPolicy(config);
+    assert.match(defect!, /mounts no volume/);
+    assert.equal(consequence, undefined);
+  });
+
+  it('needs a choice if it may have worked', async () => {
+    const { defect, consequence } = await withAuditPolicy('/etc/kubernetes/pki/ca.crt');
+    assert.equal(defect, undefined);
+    assert.match(consequence!, /an auditing setting/);
   });
 });
 

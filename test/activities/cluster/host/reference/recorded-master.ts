@@ -21,6 +21,19 @@ export const healthyFiles = new Map(
 /** The public parts of the certificates, keys and kubeconfigs. */
 export const healthyCredentials = recording['generate-reference.sh']!['credentials']!;
 
+/** The script's values for a master whose last known good configuration has a copy of this healthy file. */
+export function withRecordOf(path: string): Values {
+  const values = recording['read-settings.sh']!;
+  const entry = values['changes.current']!.split('\n').find((line) => line.endsWith(` ${path}`))!;
+  const state = entry.split(' ')[3];
+  const copy = `changes.file.${parseFiles(values).size}`;
+  return {
+    'changes.recorded': `${entry}\n`,
+    [copy]: `${state} 1 file ${values['changes.copies']}/${state}`,
+    [`${copy}.text`]: healthyFiles.get(path)!,
+  };
+}
+
 /** Compares the recorded master after these files have been given a new content, or removed. */
 export async function compareWith(
   changed: Record<string, string | undefined>,
