@@ -43,6 +43,7 @@ test('a member that formed its own cluster is diagnosed, and replaced once it is
   assert.match(refusal.replaceAll(/\s+/g, ' '), /surviving members disagree/);
 
   await sh('master-0', split!.commands!.join('\n'));
-  await expectCauses('EtcdMemberNotRejoined master-0');
+  // The first test has left a quarantine with a copy of the manifest that is now missing.
+  await expectCauses('EtcdMemberNotRejoined master-0', 'EtcdDataKept master-0');
   await replaceMember(t, kubeadm, 'master-0');
 });
