@@ -13,6 +13,8 @@ export interface View {
   page?: string | undefined;
   /** Omits the `cpr report` hint, because `cpr report` cannot find this run. */
   hidesReport?: boolean;
+  /** Omits the `cpr diagnose` hint at a failed step, because that command cannot reach this cluster. */
+  hidesDiagnose?: boolean;
   /** The command continues with the repair, so a diagnosis need not say how to start it. */
   isRepairNext?: boolean;
 }

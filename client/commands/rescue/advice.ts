@@ -14,6 +14,8 @@ export interface Advice {
   planCommand: string;
   /** The command that resumes an unfinished repair. */
   resumeCommand: string;
+  /** Whether `cpr diagnose` can reach this cluster, which also works while a repair is open. */
+  canDiagnose: boolean;
   /** Replaces each suggested command in the text with its equivalent for this rescue. */
   inText: (text: string) => string;
   /**
@@ -29,9 +31,10 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
   const planCommand = shellCommand([...words, ...planFlags(options), ...backupFlags(options)]);
   const resumeCommand = shellCommand([...words, ...backupFlags(options)]);
   const dryRun = `${planCommand} --dry-run`;
+  const diagnose = diagnoseCommand(hosts, options);
   // Any subcommand that is not listed here is replaced with `command`.
   const equivalents: Record<string, string> = {
-    diagnose: diagnoseCommand(hosts, options) ?? dryRun,
+    diagnose: diagnose ?? dryRun,
     status: dryRun,
     resolve: `${resumeCommand} --resolve`,
     abort: `${resumeCommand} --resolve abort`,
@@ -47,6 +50,7 @@ export function adviceFor(cluster: string, hosts: string[], options: RescueOptio
     command,
     planCommand,
     resumeCommand,
+    canDiagnose: diagnose !== undefined,
     inText,
     inData: <T>(data: T) =>
       JSON.parse(JSON.stringify(data), (_, value: unknown) =>

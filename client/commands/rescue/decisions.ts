@@ -99,7 +99,7 @@ export async function decideOnStep(
   const choices = state.blocked?.choices ?? [];
   const given = options.resolve;
   delete options.resolve;
-  const text = renderRun(state, viewOf(context));
+  const text = renderRun(state, { ...viewOf(context), hidesDiagnose: !rescue.advice.canDiagnose });
   // At a prompt, show the choices without their commands. A second command would be refused while this one
   // waits for the answer.
   showBeforePrompt(rescue, io.interactive, io.interactive ? text.replaceAll(/cpr resolve \S+ /g, '') : text);

@@ -104,7 +104,11 @@ export function withRight(text: string, right: string): string {
   return room < 2 ? `${text}\n${right.padStart(PAGE_WIDTH)}` : `${text}${' '.repeat(room)}${right}`;
 }
 
-export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: Pick<View, 'style'>): string {
+export function renderBlocked(
+  state: RunState,
+  blocked: BlockedStep,
+  { style, hidesDiagnose }: Pick<View, 'style' | 'hidesDiagnose'>,
+): string {
   const { cluster, steps } = state;
   const number = steps.findIndex(({ id }) => id === blocked.stepId) + 1;
   const choiceLabels = describeChoices(state);
@@ -112,6 +116,7 @@ export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: 
     style.red(wrap(`Stopped at step ${number}: ${blocked.error} (${oneLine(blocked.errorType)})`)),
     '',
     wrap(`The recovery is blocked until you choose an action. ${blocked.advice}`),
+    ...(hidesDiagnose ? [] : ['To check whether another fault has appeared:', `  cpr diagnose ${cluster}`]),
     ...blocked.choices.flatMap((choice) => [
       wrap(choiceLabels[choice]),
       `  cpr resolve ${cluster} ${choice} --reason '…'`,

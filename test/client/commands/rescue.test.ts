@@ -92,4 +92,10 @@ describe('cpr rescue', () => {
       assert.deepEqual([inText(before), inText(after)], [after, after]);
     assert.equal(planCommand, `${rescue} --off a,b`);
   });
+
+  it('can diagnose during a repair only if it was given one remote host', () => {
+    assert.equal(adviceFor('prod', ['m0'], {}).canDiagnose, true);
+    assert.equal(adviceFor('prod', ['m0', 'm1'], {}).canDiagnose, false);
+    assert.equal(adviceFor('prod', [], { local: true }).canDiagnose, false);
+  });
 });
