@@ -28,9 +28,8 @@ export function explainByDifferences(findings: Finding[], observation: Observati
   return (proven.length > 0 ? proven : blames).reduceRight((all, { master, blame, own }) => {
     const hang = own.find((cause) => isSeparateHang(cause, blame));
     const related = own.filter((cause) => cause !== hang);
-    const effects = related.filter((cause) => endsWithRepairOf(cause, blames.length));
     const ordered = all.map((one): Finding => (one === hang ? { ...one, repairFirst: true } : one));
-    return withCause(ordered, causeOf(observation.cluster, master, blame, related), effects);
+    return withCause(ordered, causeOf(observation.cluster, master, blame, related), related);
   }, findings);
 }
 
@@ -62,11 +61,6 @@ function isIntended({ change, setting, expected }: Difference, found: Finding['m
   if (change === 'added' || found?.kind === 'swap-enabled') return true;
   const wasCredential = expected.some((line) => /\.(crt|key|pub|conf)$/.test(line));
   return found?.kind === 'path-not-mounted' && setting === found.flag && !wasCredential;
-}
-
-/** A lost quorum stays a cause if repairing these masters would not restore it. */
-function endsWithRepairOf({ failedOn }: Finding, masters: number): boolean {
-  return (failedOn?.needed ?? 0) <= masters;
 }
 
 function causeOf(
