@@ -38,7 +38,8 @@ export function blameOn(
     (one) =>
       one.choice !== 'keep' &&
       one.readBy.some((program) => mayAffect(program, failing)) &&
-      !namesFormerAddress(one, master),
+      !namesFormerAddress(one, master) &&
+      !awaitsNewMember(one, master, causes),
   );
   const errors = errorsOn(master, own, observation);
   const mentioned = candidates.filter((one) => isMentioned(one, errors));
@@ -86,6 +87,17 @@ function namesFormerAddress({ found, expected, readBy }: Difference, master: Mas
   const text = lines.join('\n');
   const words = new Set([...text.split(/[^\d.]+/), ...text.split(/[^\da-f:]+/i)]);
   return addressChangesOf(master).some(({ from }) => words.has(from));
+}
+
+/** etcd cannot start on a master whose member was removed. EtcdRecovery adds one, with the quarantined manifest. */
+function awaitsNewMember(
+  { path, sha256 }: Difference,
+  { name, kubelet }: MasterObservation,
+  causes: Finding[],
+): boolean {
+  const hasCopy = valueOf(kubelet)?.traces.etcd?.some(({ manifestOut }) => manifestOut) ?? false;
+  const hasNoMember = causes.some(({ code, node }) => code === 'EtcdMemberNotRejoined' && node === name);
+  return sha256 === 'missing' && path.endsWith('/etcd.yaml') && hasCopy && hasNoMember;
 }
 
 /** No program reads the administrator's kubeconfig, so it is only to blame if cpr could not use it. */

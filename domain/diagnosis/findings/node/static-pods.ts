@@ -173,7 +173,7 @@ function loggingErrors(
   const errors = logged.map(({ master, error }) => loggedFact(master, error));
   return {
     severity: logged.some(({ error }) => errorClassOf(error) === 'storage') ? 'critical' : 'warning',
-    ...(nodes.length === 1 && { node: nodes[0]! }),
+    ...(nodes.length === 1 ? { node: nodes[0]! } : { failedOn: { nodes, needed: nodes.length } }),
     program,
     headline: `${programNames[program]} keeps logging errors`,
     sentence: `${programNames[program]} on ${listOf(nodes)} is running, but keeps logging errors that stop it from doing its job`,

@@ -1,38 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EtcdHost, EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
-import { known, notOnPlatform, unknown } from '../../../../domain/cluster/reading.ts';
+import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
+import { unknown } from '../../../../domain/cluster/reading.ts';
 import { verifyEtcdRecovered } from '../../../../domain/run/etcd/postconditions.ts';
 import { defaultEtcdPolicy } from '../../../../domain/run/policy/policy.ts';
 import { checkBeforeChange } from '../../../../domain/runbooks/etcd-recovery/before-change.ts';
 import { etcdRecovery } from '../../../../domain/runbooks/etcd-recovery/runbook.ts';
 import { decideAfter, decideEtcd, idsOf, outcomeOf, planFor } from '../../../support/etcd/decisions.ts';
 import { certificateBroken, dataCorrupt, dataLost, memberRemoved } from '../../../support/etcd/faults.ts';
+import { hostOf, onKubeadm, stopped, twoFenced } from '../../../support/etcd/kubeadm.ts';
 import { etcdMaster, healthyCluster, knownValue } from '../../../support/etcd/observations.ts';
 import { sameHashes } from '../../../support/etcd/recovered.ts';
-
-/** The same fault on master-2 of a kubeadm cluster, where it also makes the Node NotReady. */
-function onKubeadm(observation: EtcdObservation, host: Partial<EtcdHost> = {}): EtcdObservation {
-  for (const master of observation.masters)
-    Object.assign(master, { certificates: notOnPlatform, machine: known({ state: 'none' }, '') });
-  const target = etcdMaster(observation, 'master-2');
-  knownValue(target.node).ready = 'Unknown';
-  knownValue(target.kubelet).authenticates = false;
-  Object.assign(knownValue(target.host), {
-    kubeletResponds: true,
-    peerUrl: 'https://10.78.0.13:2380',
-    ...host,
-  });
-  const operators = { operator: notOnPlatform, version: notOnPlatform, pools: notOnPlatform };
-  return { ...observation, ...operators, platformName: 'kubeadm', remediators: known([], '') };
-}
-
-function stopped(observation: EtcdObservation, node = 'master-2'): EtcdObservation {
-  const target = etcdMaster(observation, node);
-  target.pod = known({ state: 'absent' }, '');
-  knownValue(target.host).manifest = { state: 'quarantined' };
-  return observation;
-}
 
 const replacement = ['snapshot', 'copy-off-node', 'quarantine', 'remove-member', 'add-member', 'verify'];
 
@@ -129,22 +107,6 @@ test('the snapshot is taken on a master whose image can verify it', () => {
     assert.equal(outcomeOf(decideEtcd(observation)), 'refuse EtcdToolMissing');
   }
 });
-
-/** master-1 and master-2 are fenced, as a restore leaves them until they join. */
-function twoFenced(size: number, removed = ['master-2', 'master-1']): EtcdObservation {
-  const observation = healthyCluster(Array.from({ length: size }, (_, index) => `master-${index}`));
-  for (const node of ['master-1', 'master-2']) stopped(dataLost(node, observation), node);
-  for (const node of removed) memberRemoved(observation, node);
-  Object.assign(hostOf(observation, 'master-1'), {
-    kubeletResponds: true,
-    peerUrl: 'https://10.78.0.12:2380',
-  });
-  return onKubeadm(observation);
-}
-
-function hostOf(observation: EtcdObservation, node: string): EtcdHost {
-  return knownValue(etcdMaster(observation, node).host);
-}
 
 for (const size of [3, 5]) {
   test(`two fenced masters of ${size} are added one at a time, and no member is removed`, () => {
