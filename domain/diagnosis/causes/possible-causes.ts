@@ -75,7 +75,7 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
 
   // The API, and what uses it.
   ApiServerUnhealthy: blocksPodUpdates,
-  ApiRequestsFailing: ['ClockSkew', invalid, 'EtcdSplit', ...rollouts],
+  ApiRequestsFailing: ['ClockSkew', invalid, 'EtcdSplit', 'ServiceAccountKeysDiffer', ...rollouts],
   WritesRefused: ['EtcdDataInconsistent', 'AdmissionFailing'],
   NodesLostTogether: ['AdmissionFailing'],
   AdmissionFailing: ['EtcdOutOfSpace'],

@@ -29,6 +29,7 @@ export const serviceAccountKeyFindings = {
       return {
         // An API server keeps the keys that it read at startup, so the files may not be in use yet.
         severity: errors.length > 0 ? 'critical' : 'warning',
+        doesNotExplain: errors.length > 0 ? [] : ['ApiRequestsFailing'],
         sentence: `the API servers are configured with different service account keys (${groups.join('; ')}). Each rejects the tokens that were signed with another key`,
         evidence: differing.flatMap(({ master: { name, host }, keys }) =>
           evidenceFrom(host?.source ?? '', [`--service-account-key-file on ${name}: ${listOf(keys)}`]),
