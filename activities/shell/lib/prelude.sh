@@ -33,7 +33,8 @@ PROGRESS_AT=0
 cpr::show_progress() {
     if [ $((SECONDS - PROGRESS_AT)) -ge 2 ]; then
         PROGRESS_AT=$SECONDS
-        echo '@@cpr-alive' 2>/dev/null >&3 || :
+        # If the connection is lost, SIGPIPE must end only this subshell, so that the script still completes its change.
+        (echo '@@cpr-alive' >&3) 2>/dev/null || :
     fi
 }
 

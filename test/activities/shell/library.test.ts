@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readHash } from '../../../activities/cluster/etcd/observe/read-members.ts';
 import { programsIn, requiredPrograms } from '../../../activities/shell/programs.ts';
+import { readScript } from '../../../activities/shell/scripts.ts';
 import { platformOf } from '../../../domain/platform/index.ts';
 import { run } from '../../../lib/process.ts';
 import { hashOutput } from '../support/fakes/etcd.ts';
@@ -32,6 +33,20 @@ for (const [runtime, quoted] of Object.entries({
     assert.match(stderr, quoted);
   });
 }
+
+test('a script that has lost its connection continues after it shows progress', async (t) => {
+  const node = fakeNode(t);
+  const script = `CPR_RUN=r1 CPR_STEP=step CPR_NONCE=1
+    ${readScript('shell/lib/prelude.sh')}
+    exec 3> >(:)
+    wait $!
+    SECONDS=10
+    answer=$(cpr::show_progress; echo complete) || :
+    cpr::show_progress
+    printf %s "$answer" >"$ROOT/result"`;
+  await runOn(node, ['bash', '-c', script]);
+  assert.equal(node.read('result'), 'complete');
+});
 
 test('the output of a released script is parsed even if it contains an etcdctl warning', async (t) => {
   const hash = `${hashOutput('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
