@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { parseStatus } from '../../activities/cluster/etcd/parse/etcdctl.ts';
 import { observeHost } from '../../activities/cluster/host/observe-host.ts';
@@ -81,7 +82,9 @@ test('a truncated manifest from kubeadm does not become a reference', () => {
     assert.throws(() => withLostSettings(generated, pod, ''), { name: 'Error' });
 });
 
-test('a certificate with an invalid date has no validity', async () => {
+test('a certificate with an invalid date has no validity', async (t) => {
+  // Node.js sometimes returns a date for it.
+  t.mock.getter(X509Certificate.prototype, 'validFromDate', () => new Date(0));
   const der = atob((await certificate('CN=etcd')).pem.replaceAll(/-----.*|\s/g, ''));
   const damaged = btoa(der.replace(/\d{12}Z/, '999999999999Z'));
   const text = `file ca.crt\n-----BEGIN CERTIFICATE-----\n${damaged}\n-----END CERTIFICATE-----\n`;

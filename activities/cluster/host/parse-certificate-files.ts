@@ -35,8 +35,9 @@ export function parseCertificateFiles(text: string): ControlPlaneCertificate[] {
 export function parsePem(text: string): X509Certificate | undefined {
   try {
     const certificate = new X509Certificate(text);
-    // OpenSSL parses a certificate even if its dates are invalid.
-    const hasDates = !Number.isNaN(certificate.validFromDate.getTime() + certificate.validToDate.getTime());
+    // OpenSSL parses a certificate even if its dates are invalid. `validFromDate` and `validToDate` can then have
+    // arbitrary values, so the texts are checked.
+    const hasDates = !Number.isNaN(Date.parse(certificate.validFrom) + Date.parse(certificate.validTo));
     return hasDates ? certificate : undefined;
   } catch {
     return undefined;
