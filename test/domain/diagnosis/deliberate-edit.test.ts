@@ -3,25 +3,20 @@ import { test } from 'node:test';
 import type { Difference } from '../../../domain/cluster/host/differences.ts';
 import type { Component } from '../../../domain/cluster/host/programs.ts';
 import { known } from '../../../domain/cluster/reading.ts';
+import { difference } from '../../support/faults/differences.ts';
 import { type BreakableMaster, diagnoseOutage } from '../../support/faults/outage.ts';
 import { observedAt } from '../../support/observations.ts';
 
 const secondsAgo = (seconds: number) => new Date(Date.parse(observedAt) - seconds * 1000).toISOString();
 
-const edit: Difference = {
-  id: 'bind-address',
-  path: '/etc/kubernetes/manifests/kube-scheduler.yaml',
-  sha256: 'now',
+const edit = difference('bind-address', {
   readBy: ['kube-scheduler'],
   at: secondsAgo(3600),
-  reference: 'installer',
   change: 'changed',
   history: 'deliberate',
-  setting: '--bind-address',
   found: ['- --bind-address=0.0.0.0'],
   expected: ['- --bind-address=127.0.0.1'],
-  correction: 'only this is changed',
-};
+});
 
 const apiServerEdit: Difference = {
   ...edit,

@@ -9,30 +9,13 @@ import { diffLines } from '../../../domain/pages/plan-text.ts';
 import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { configurationRollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
+import { difference } from '../../support/faults/differences.ts';
 import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
 import { observedAt } from '../../support/observations.ts';
 
 type Break = (on: BreakableMaster) => unknown;
 
 const api = 'kube-apiserver';
-
-function difference(id: string, fields: Partial<Difference> = {}): Difference {
-  const [program = api] = fields.readBy ?? [];
-  return {
-    id,
-    path: `/etc/kubernetes/manifests/${program}.yaml`,
-    sha256: 'now',
-    readBy: [program],
-    at: observedAt,
-    reference: 'installer',
-    change: 'added',
-    setting: `--${id}`,
-    found: [`- --${id}=1`],
-    expected: [],
-    correction: 'only this is changed',
-    ...fields,
-  };
-}
 
 const altered = (id: string, fields: Partial<Difference> = {}) =>
   difference(id, { change: 'changed', expected: [`- --${id}=2`], ...fields });

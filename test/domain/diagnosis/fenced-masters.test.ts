@@ -1,27 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Difference } from '../../../domain/cluster/host/differences.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { twoFenced } from '../../support/etcd/kubeadm.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
+import { missingFile } from '../../support/faults/differences.ts';
 import { type BreakableMaster, observeOutage } from '../../support/faults/outage.ts';
 import { retainedEtcdData } from '../../support/leftovers.ts';
 
-const missingManifest: Difference = {
-  id: 'missing',
-  path: '/etc/kubernetes/manifests/etcd.yaml',
-  sha256: 'missing',
-  readBy: ['etcd'],
-  reference: 'installer',
-  change: 'removed',
-  defect: 'is missing',
-  found: [],
-  expected: [],
-  correction: 'the file is written again',
-};
+const missingManifest = missingFile('etcd', '/etc/kubernetes/manifests/etcd.yaml');
 const noLease = 'error retrieving resource lock kube-system/kube-scheduler: context deadline exceeded';
 
 /** The diagnosis after a restore on master-0 that was aborted before the other two masters joined. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Difference } from '../../../domain/cluster/host/differences.ts';
 import type { Program } from '../../../domain/cluster/host/programs.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { missingFile } from '../../support/faults/differences.ts';
 import { type BreakableMaster, diagnoseOutage } from '../../support/faults/outage.ts';
 import { kubeletOf } from '../../support/observations.ts';
 
@@ -11,22 +11,10 @@ const healthy = () => undefined;
 
 /** The first runbook for a master with a hung runtime, on which a file of `program` is missing. */
 function firstRunbook(program: Program, path: string): string | undefined {
-  const missing: Difference = {
-    id: 'missing',
-    path,
-    sha256: 'missing',
-    readBy: [program],
-    reference: 'installer',
-    change: 'removed',
-    defect: 'is missing',
-    found: [],
-    expected: [],
-    correction: 'the file is written again',
-  };
   const broken = (on: BreakableMaster) => {
     kubeletOf(on.observation, on.master.name).runtime = 'silent';
     if (program === 'etcd' || program === 'kube-apiserver') on.exit(program, 'stopped');
-    on.master.differences = known({ items: [missing] }, 'read-settings.sh');
+    on.master.differences = known({ items: [missingFile(program, path)] }, 'read-settings.sh');
   };
   return chooseRunbook(diagnoseOutage(healthy, healthy, broken))?.runbook.name;
 }
