@@ -2,12 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { requireHealthy, whileBroken } from '../../faults/broken.ts';
 import { assertHealthyAndClean } from '../../support/checks/end-state.ts';
-import {
-  captureBaseline,
-  faultsOf,
-  lastMirrorPodAt,
-  pendingCsrsSince,
-} from '../../support/checks/node-checks.ts';
+import { lastMirrorPodAt } from '../../support/checks/mirror-pods.ts';
+import { captureBaseline, faultsOf, pendingCsrsSince } from '../../support/checks/node-checks.ts';
 import { kubeletStarts, nodeNow } from '../../support/checks/times.ts';
 import { type HealthCheckResult, healthCheckWorkflow, isFault } from '../../support/health-check.ts';
 import { approve, type LabFixture, openLabFixture, waitForResult } from '../../support/lab-fixture.ts';

@@ -3,24 +3,17 @@ import { CLIENT_SIGNER, listCsrs } from '../../../../lab/cluster/api/signing-req
 import type { Container, Lab } from '../../../../lab/lab.ts';
 import { apiIntName } from '../../../../lab/settings.ts';
 import { adminCertificates, type NodeFile, temporaryTokens } from './credentials-in.ts';
+import { captureStaticPods, mirrorFaults, type StaticPods } from './mirror-pods.ts';
+import { root, unless } from './node-output.ts';
 
 /** The state of a master before a fault is applied. */
-export interface Baseline {
+export interface Baseline extends StaticPods {
   /** The etcd containers of all masters. */
   etcd: Record<string, string>;
-  /** The node's mirror pods: `openshift-etcd/etcd-master-1` → manifest hash. */
-  hashes: Record<string, string>;
-  manifests: string;
 }
 
 export async function captureBaseline(lab: Lab, node: string): Promise<Baseline> {
-  const mirrors = await mirrorsOf(lab, node);
-  assert.equal(Object.keys(mirrors).length, 4, `${node} has four mirror pods before the fault`);
-  return {
-    etcd: await etcdContainers(lab),
-    hashes: Object.fromEntries(Object.entries(mirrors).map(([pod, { hash }]) => [pod, hash])),
-    manifests: await manifestHashes(lab, node),
-  };
+  return { ...(await captureStaticPods(lab, node)), etcd: await etcdContainers(lab) };
 }
 
 /**
@@ -151,124 +144,12 @@ async function leftoverFaults(lab: Lab, node: string): Promise<string[]> {
   ];
 }
 
-async function mirrorFaults(
-  lab: Lab,
-  node: string,
-  before: Baseline,
-  restartedAt: number,
-): Promise<string[]> {
-  const mirrors = await mirrorsOf(lab, node);
-  const wasInterrupted = !(await stayedReady(lab, node, restartedAt));
-  const sandboxes = await sandboxHashes(lab, node);
-  const manifests = await manifestHashes(lab, node);
-  const each = Object.entries(before.hashes).map(([pod, hash]) => {
-    const mirror = mirrors[pod];
-    if (!mirror) return `mirror pod ${pod} is missing`;
-    if (mirror.hash !== hash) return `mirror pod ${pod} is stale: hash ${mirror.hash}, not ${hash}`;
-    if (wasInterrupted && mirror.statusAt < restartedAt)
-      return `mirror pod ${pod} is stale: its status is older than the restart`;
-    if (sandboxes[pod] !== hash) return `the container runtime runs ${pod} with hash ${sandboxes[pod]}`;
-    return mirror.ready ? undefined : `mirror pod ${pod} is not ready`;
-  });
-  return [
-    ...each.filter((fault) => fault !== undefined),
-    ...unless(manifests === before.manifests, 'manifests were changed'),
-  ];
-}
-
 async function etcdFaults(lab: Lab, before: Baseline): Promise<string[]> {
   const now = await etcdContainers(lab);
   return unless(
     same(now, before.etcd),
     `the etcd containers changed: ${JSON.stringify({ before: before.etcd, now })}`,
   );
-}
-
-/**
- * If the Node never became NotReady, its pod statuses were not reset, so the kubelet does not rewrite them. Also
- * requires a Lease renewal after the restart, because an unresponsive Node stays Ready for 40 s.
- */
-async function stayedReady(lab: Lab, node: string, restartedAt: number): Promise<boolean> {
-  const { status } = JSON.parse(await lab.kubectl(['get', 'node', node, '-o', 'json'])) as {
-    status: { conditions: { type: string; status: string; lastTransitionTime: string }[] };
-  };
-  const ready = status.conditions.find(({ type }) => type === 'Ready');
-  const renewed = await lab.kubectl(
-    `get lease ${node} -n kube-node-lease -o jsonpath={.spec.renewTime}`.split(' '),
-  );
-  return (
-    ready?.status === 'True' &&
-    Date.parse(ready.lastTransitionTime) / 1000 < restartedAt &&
-    Date.parse(renewed) / 1000 >= restartedAt
-  );
-}
-
-interface PodObject {
-  metadata: {
-    name: string;
-    namespace: string;
-    creationTimestamp: string;
-    annotations?: Record<string, string>;
-    managedFields?: { manager?: string; subresource?: string; time?: string }[];
-  };
-  spec: { nodeName?: string };
-  status: { conditions?: { type: string; status: string }[] };
-}
-
-interface Mirror {
-  hash: string;
-  createdAt: number;
-  ready: boolean;
-  /** When the kubelet last wrote the pod's status, in Unix seconds. */
-  statusAt: number;
-}
-
-async function mirrorsOf(lab: Lab, node: string): Promise<Record<string, Mirror>> {
-  const text = await lab.kubectl(['get', 'pods', '-A', '-o', 'json', '--show-managed-fields']);
-  const { items } = JSON.parse(text) as { items: PodObject[] };
-  const mirrors = items.flatMap(({ metadata, spec, status }) => {
-    const hash = metadata.annotations?.['kubernetes.io/config.mirror'];
-    if (spec.nodeName !== node || hash === undefined) return [];
-    const writes = (metadata.managedFields ?? []).filter(({ subresource }) => subresource === 'status');
-    const mirror: Mirror = {
-      hash,
-      createdAt: Date.parse(metadata.creationTimestamp) / 1000,
-      ready: (status.conditions ?? []).some(
-        (condition) => condition.type === 'Ready' && condition.status === 'True',
-      ),
-      statusAt: Math.max(0, ...writes.map(({ time }) => Date.parse(time ?? '') / 1000)),
-    };
-    return [[`${metadata.namespace}/${metadata.name}`, mirror] as const];
-  });
-  return Object.fromEntries(mirrors);
-}
-
-/** When the node's last mirror pod was recreated, in Unix seconds. */
-export async function lastMirrorPodAt(lab: Lab, node: string): Promise<number> {
-  const mirrors = Object.values(await mirrorsOf(lab, node));
-  return Math.max(...mirrors.map(({ createdAt }) => createdAt));
-}
-
-async function sandboxHashes(lab: Lab, node: string): Promise<Record<string, string>> {
-  const text = await root(lab, node, 'crictl --timeout=60s pods -o json');
-  const { items } = JSON.parse(text) as {
-    items: {
-      state: string;
-      metadata: { name: string; namespace: string };
-      annotations: Record<string, string>;
-    }[];
-  };
-  const running = items.filter(({ state }) => state === 'SANDBOX_READY');
-  return Object.fromEntries(
-    running.map(({ metadata, annotations }) => [
-      `${metadata.namespace}/${metadata.name}`,
-      annotations['kubernetes.io/config.hash'] ?? 'none',
-    ]),
-  );
-}
-
-function manifestHashes(lab: Lab, node: string): Promise<string> {
-  return root(lab, node, 'sha256sum /etc/kubernetes/manifests/*');
 }
 
 async function etcdContainers(lab: Lab): Promise<Record<string, string>> {
@@ -302,15 +183,6 @@ async function filesUnder(lab: Lab, node: string, paths: string[]): Promise<Node
     const [path = '', content = ''] = line.split('\t');
     return { path, content: Buffer.from(content, 'base64') };
   });
-}
-
-async function root(lab: Lab, node: string, script: string): Promise<string> {
-  const { code, stdout, stderr } = await lab.sh(node, ['bash', '-c', script]);
-  return code === 0 ? stdout.trim() : `${stdout.trim()} (exit code ${code}: ${stderr.trim()})`;
-}
-
-function unless(holds: boolean, fault: string): string[] {
-  return holds ? [] : [fault];
 }
 
 function same(a: unknown, b: unknown): boolean {
