@@ -1,10 +1,10 @@
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { isExpiringSoon, isTokenExpired, type OwnToken } from '../../domain/cluster/own-token.ts';
 import { ifDefined } from '../../domain/if-defined.ts';
 import { onPlatform } from '../../domain/platform/index.ts';
+import { parsePem } from '../../lib/pem.ts';
 import { canI, readUserInfo, type ResourceAttributes } from '../cluster/control-plane/read-permissions.ts';
 import { readRemediators } from '../cluster/platform/observe-platform.ts';
 import { isFailure, messageOf } from '../common/failure.ts';
@@ -106,8 +106,9 @@ function certificateValidity({ kubeconfig, context }: ClusterConnection['api']):
   try {
     const { certData, certFile } = loadKubeconfig(kubeconfig, context).getCurrentUser() ?? {};
     const pem = certData ? Buffer.from(certData, 'base64') : certFile && readFileSync(certFile);
-    if (!pem) return undefined;
-    const { validFromDate, validToDate } = new X509Certificate(pem);
+    const certificate = pem && parsePem(pem);
+    if (!certificate) return undefined;
+    const { validFromDate, validToDate } = certificate;
     return { from: validFromDate.toISOString(), until: validToDate.toISOString() };
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-import { hash, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { StoredBackup } from '../../domain/backups/backup.ts';
 import {
@@ -11,6 +11,7 @@ import { type BackupSource, type Candidate, chooseSources } from '../../domain/b
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { progressOf } from '../../domain/text.ts';
+import { certificateBlocks, publicKeyDigest } from '../../lib/pem.ts';
 import { readingOf } from '../cluster/control-plane/readings.ts';
 import { parseView, requireKnown } from '../cluster/etcd/parse/member-view.ts';
 import { runScript } from '../cluster/etcd/run-script.ts';
@@ -194,11 +195,7 @@ async function inspect(access: ClusterAccess, node: string, runId: string): Prom
   };
 }
 
-/** The SHA-256 of each certificate's public key, which stays the same when a CA certificate is renewed. */
+/** Throws if a certificate is damaged. */
 export function authoritiesIn(bundle: string): string[] {
-  const certificates = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  const keys = certificates.map((pem) =>
-    new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'der' }),
-  );
-  return [...new Set(keys.map((key) => hash('sha256', key)))];
+  return [...new Set(certificateBlocks(bundle).map((pem) => publicKeyDigest(new X509Certificate(pem))))];
 }

@@ -9,8 +9,8 @@ import {
   type RenewedMaster,
   verifyRenewal,
 } from '../../domain/runbooks/control-plane-certificates/postconditions.ts';
+import { parsePem } from '../../lib/pem.ts';
 import { watchForEtcdFault } from '../cluster/etcd/hidden-fault.ts';
-import { parsePem } from '../cluster/host/parse-certificate-files.ts';
 import { runScript } from '../cluster/kubelet/run-script.ts';
 import { failure, messageOf } from '../common/failure.ts';
 import { redact } from '../common/redact.ts';

@@ -1,4 +1,4 @@
-import { createHash, hash, X509Certificate } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
@@ -8,6 +8,7 @@ import { hostAndPort, isSecondAddress } from '../../domain/cluster/host/new-mach
 import type { BackupContents } from '../../domain/runbooks/control-plane-rebuild/observation.ts';
 import type { RebuildParameters } from '../../domain/runbooks/control-plane-rebuild/parameters.ts';
 import { messageOf } from '../../domain/text.ts';
+import { parsePem } from '../../lib/pem.ts';
 import { type Files, textOf, unpackFiles } from '../cluster/new-machine/archive.ts';
 import {
   KUBELET_FLAGS,
@@ -105,7 +106,10 @@ function readCertificates(files: Files, directory: string): Pick<BackupContents,
     const kubeconfig = files.get(`/etc/kubernetes/${role}`)?.content?.toString() ?? '';
     const [, embedded] = /client-certificate-data"?: *"?([\w+/=]+)/.exec(kubeconfig) ?? [];
     const pem = embedded ? Buffer.from(embedded, 'base64') : files.get(`${pathOf(role)}.crt`)?.content;
-    return pem ? [[role, new X509Certificate(pem).validToDate.toISOString()] as const] : [];
+    if (!pem) return [];
+    const certificate = parsePem(pem);
+    if (!certificate) throw new Error(`the certificate ${role} is damaged`);
+    return [[role, certificate.validToDate.toISOString()] as const];
   });
   return {
     expiry: Object.fromEntries(expiry),

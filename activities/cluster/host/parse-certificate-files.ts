@@ -1,7 +1,7 @@
-import { X509Certificate } from 'node:crypto';
 import type { ControlPlaneCertificate } from '../../../domain/cluster/host/host.ts';
 import { signerOf } from '../../../domain/cluster/host/kubeadm-certificates.ts';
 import { memoize } from '../../../lib/memoize.ts';
+import { parsePem } from '../../../lib/pem.ts';
 import { redact } from '../../common/redact.ts';
 
 /** Each entry is a line `file PATH`, on kubeadm a line `role ROLE MODIFIED key|nokey`, and a certificate. */
@@ -32,18 +32,6 @@ export function parseCertificateFiles(text: string): ControlPlaneCertificate[] {
   });
 }
 
-export function parsePem(text: string): X509Certificate | undefined {
-  try {
-    const certificate = new X509Certificate(text);
-    // OpenSSL parses a certificate even if its dates are invalid. `validFromDate` and `validToDate` can then have
-    // arbitrary values, so the texts are checked.
-    const hasDates = !Number.isNaN(Date.parse(certificate.validFrom) + Date.parse(certificate.validTo));
-    return hasDates ? certificate : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Every health check sees the same certificates again, about 50 for each cluster. */
 const validityOf = memoize((pem) => {
   const parsed = parsePem(pem);
@@ -51,7 +39,3 @@ const validityOf = memoize((pem) => {
     parsed && { notBefore: parsed.validFromDate.toISOString(), notAfter: parsed.validToDate.toISOString() }
   );
 }, 100_000);
-
-export function certificateBlocks(text: string): string[] {
-  return text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
-}

@@ -1,10 +1,10 @@
-import { hash, X509Certificate } from 'node:crypto';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import type { ApiTarget } from '../../../activities/connections/api/kubeconfig.ts';
 import { DialedAgent } from '../../../activities/connections/api/route.ts';
 import { isHostName } from '../../../domain/cluster/master-entry.ts';
 import { perPlatform } from '../../../domain/platform/index.ts';
+import { certificatesIn, parsePem, publicKeyDigest } from '../../../lib/pem.ts';
 import type { Login } from '../ssh/login.ts';
 
 /** The admin kubeconfig that names the cluster's API endpoint. */
@@ -52,8 +52,9 @@ export function parseCredential(text: string): Credential | undefined {
       key: pair['client-key-data'],
     };
     const server = new URL(endpoint.server);
-    const expiresAt = new X509Certificate(tls.cert).validToDate.getTime();
-    return isHostName(hostOf(server)) ? { clusterName: names.cluster, server, tls, expiresAt } : undefined;
+    const expiresAt = parsePem(tls.cert)?.validToDate.getTime();
+    if (expiresAt === undefined || !isHostName(hostOf(server))) return undefined;
+    return { clusterName: names.cluster, server, tls, expiresAt };
   } catch {
     return undefined;
   }
@@ -63,18 +64,8 @@ export function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
 }
 
-/**
- * Hashes of the public keys in a CA bundle. Unlike certificate fingerprints, they stay the same after a
- * renewal.
- */
 export function authoritiesIn(bundle: string): string[] {
-  return (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
-    try {
-      return hash('sha256', new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'der' }));
-    } catch {
-      return [];
-    }
-  });
+  return certificatesIn(bundle).map(publicKeyDigest);
 }
 
 /** Connects to the API endpoint through the master, because this machine often cannot reach it directly. */

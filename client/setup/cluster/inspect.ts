@@ -25,7 +25,7 @@ import {
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { type Managed, managerOf } from '../../../domain/platform/cluster-api.ts';
 import { setupFailed, setupRefused } from '../error.ts';
-import { certificatesIn, readEndpoint } from '../files/kubeconfig.ts';
+import { certificatesByFingerprint, readEndpoint } from '../files/kubeconfig.ts';
 
 /** Cluster details that setup needs. */
 export interface ClusterInfo extends Managed {
@@ -185,9 +185,9 @@ export async function buildCaBundle(api: Kubernetes, given: string): Promise<str
   );
   // Matches `kube-apiserver-localhost-signer`, `…_localhost-serving-signer@…` (after rotation) and
   // `…_localhost-recovery-serving-signer@…`.
-  const local = [...certificatesIn(bundles.join('\n'))].filter(([, { subject }]) =>
+  const local = [...certificatesByFingerprint(bundles.join('\n'))].filter(([, { subject }]) =>
     /localhost/.test(subject),
   );
-  const all = new Map([...certificatesIn(given), ...local]);
+  const all = new Map([...certificatesByFingerprint(given), ...local]);
   return [...all.values()].map((certificate) => `${certificate.toString().trim()}\n`).join('');
 }

@@ -1,5 +1,5 @@
 import type { RealCluster } from '../../../worker/config/inventory.ts';
-import { certificatesIn, type KnownEndpoint, readEndpoint } from '../files/kubeconfig.ts';
+import { certificatesByFingerprint, type KnownEndpoint, readEndpoint } from '../files/kubeconfig.ts';
 import { readIfExists } from '../files/replace-file.ts';
 import type { Endpoint } from './admin.ts';
 
@@ -29,7 +29,9 @@ export function isSameCluster(
     Object.keys(entry.masters).length === Object.keys(masters).length &&
     Object.entries(entry.masters).every(([name, { address }]) => masters[name]?.includes(address));
   if (entry.authorities === undefined) return hasSameMasters;
-  const known = certificatesIn(entry.authorities);
-  const sharesAuthority = [...certificatesIn(endpoint.authorities).keys()].some((one) => known.has(one));
+  const known = certificatesByFingerprint(entry.authorities);
+  const sharesAuthority = [...certificatesByFingerprint(endpoint.authorities).keys()].some((one) =>
+    known.has(one),
+  );
   return sharesAuthority && (entry.server === endpoint.server || hasSameMasters);
 }

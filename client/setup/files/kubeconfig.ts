@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { parse, stringify } from 'yaml';
 import { createBudget } from '../../../activities/connections/api/budget.ts';
 import { connectKubernetes, type Kubernetes } from '../../../activities/connections/api/kubernetes.ts';
@@ -8,6 +8,7 @@ import { createToken } from '../../../activities/connections/objects/writes.ts';
 import { fieldsOf } from '../../../domain/approvals/input.ts';
 import { isExpiringSoon } from '../../../domain/cluster/own-token.ts';
 import { decodeText } from '../../../domain/text-file.ts';
+import { certificatesIn } from '../../../lib/pem.ts';
 import type { Endpoint } from '../cluster/admin.ts';
 import { foreignFile, setupFailed } from '../error.ts';
 import { type Step, upToDate, writeStep } from '../step.ts';
@@ -99,19 +100,8 @@ function named(list: unknown, name: unknown, key: string): Fields {
   return fieldsOf(found?.[key]);
 }
 
-/** The certificates in a PEM bundle, by fingerprint. */
-export function certificatesIn(pem: string): Map<string, X509Certificate> {
-  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g) ?? [];
-  return new Map(
-    blocks.flatMap((block) => {
-      try {
-        const certificate = new X509Certificate(block);
-        return [[certificate.fingerprint256, certificate] as const];
-      } catch {
-        return [];
-      }
-    }),
-  );
+export function certificatesByFingerprint(bundle: string): Map<string, X509Certificate> {
+  return new Map(certificatesIn(bundle).map((one) => [one.fingerprint256, one]));
 }
 
 interface DesiredCredential extends Omit<OwnKubeconfig, 'token'> {

@@ -1,5 +1,6 @@
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import type { CertificateFacts } from '../../../../domain/cluster/etcd/observation.ts';
+import { certificateBlocks } from '../../../../lib/pem.ts';
 import { SubjectAlternativeNameExtension, X509Certificate } from '../../../../lib/x509.ts';
 import { verbatim } from '../../../common/redact.ts';
 import type { SecretObject } from '../../../connections/objects/objects.ts';
@@ -24,10 +25,7 @@ function factsOf(name: string, base64: string | undefined): CertificateFacts {
   if (base64 === undefined || base64 === '') return { name, state: 'missing' };
   try {
     // The server's own certificate is the first of the chain.
-    const [pem = ''] =
-      /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/.exec(
-        Buffer.from(base64, 'base64').toString('utf8'),
-      ) ?? [];
+    const [pem = ''] = certificateBlocks(Buffer.from(base64, 'base64').toString('utf8'));
     const certificate = new X509Certificate(pem);
     const names = certificate.getExtension(SubjectAlternativeNameExtension)?.names.items ?? [];
     return {

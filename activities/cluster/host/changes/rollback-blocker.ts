@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { canonicalHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { FileRole, MachineFacts } from '../../../../domain/cluster/host/changes.ts';
 import { type Component, isComponent, type Program } from '../../../../domain/cluster/host/programs.ts';
-import { certificateBlocks, parsePem } from '../parse-certificate-files.ts';
+import { certificateBlocks, certificatesIn } from '../../../../lib/pem.ts';
 import { keepsEveryKey } from './encryption-keys.ts';
 import { hostPathOf, type ManifestSettings, settingsOf } from './manifest-settings.ts';
 import type { NodeFile } from './report.ts';
@@ -124,7 +124,7 @@ function contentOf(file: NodeFile): string {
   return [
     file.text,
     file.publicParts,
-    ...certificatesIn(file).map((one) => one.subjectAltName?.replaceAll('Address:', ' ')),
+    ...certificatesIn(file.publicParts ?? '').map((one) => one.subjectAltName?.replaceAll('Address:', ' ')),
   ].join('\n');
 }
 
@@ -210,13 +210,15 @@ function credentialBlocker(
   { nowMs, signingKeys }: NodeState,
 ): string | undefined {
   const isExpired = ({ validToDate }: X509Certificate) => validToDate.getTime() <= nowMs;
-  const earlier = certificatesIn(restored);
-  if (earlier.length < pemBlocksIn(restored).length) return 'the earlier certificate could not be checked';
+  const bundle = restored.publicParts ?? '';
+  const earlier = certificatesIn(bundle);
+  if (earlier.length < certificateBlocks(bundle).length)
+    return 'the earlier certificate could not be checked';
   const expired = earlier.find(isExpired);
   if (expired)
     return `it would restore a certificate that expired on ${expired.validToDate.toISOString().slice(0, 10)}`;
   if (
-    certificatesIn(current).some(
+    certificatesIn(current.publicParts ?? '').some(
       (one) => one.ca && !isExpired(one) && !earlier.some(({ raw }) => raw.equals(one.raw)),
     )
   )
@@ -225,12 +227,4 @@ function credentialBlocker(
   return isSigningKey && /^valid key$/m.test(current.publicParts ?? '')
     ? 'it would undo the rotation of a signing key'
     : undefined;
-}
-
-function pemBlocksIn({ publicParts = '' }: NodeFile): string[] {
-  return certificateBlocks(publicParts);
-}
-
-function certificatesIn(file: NodeFile): X509Certificate[] {
-  return pemBlocksIn(file).flatMap((pem) => parsePem(pem) ?? []);
 }

@@ -3,10 +3,11 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { listOf } from '../../../../domain/text.ts';
+import { certificatesIn } from '../../../../lib/pem.ts';
 import { redact } from '../../../common/redact.ts';
 import { type Comparison, fromBackup, wholeFile, writing } from './compare-file.ts';
 import { compareKubeletServer } from './compare-kubelet-server.ts';
-import { certificatesIn, type Credential, matches, pairProblem, unusable } from './credentials.ts';
+import { type Credential, matches, pairProblem, unusable } from './credentials.ts';
 import type { KubeadmConfig } from './kubeadm-config.ts';
 
 /** Checks that a master's certificates, keys and kubeconfigs fit together. Expiry has findings of its own. */

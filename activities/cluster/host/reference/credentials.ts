@@ -1,6 +1,6 @@
 import { createPublicKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import type { Program } from '../../../../domain/cluster/host/programs.ts';
-import { certificateBlocks, parsePem } from '../parse-certificate-files.ts';
+import { certificatesIn } from '../../../../lib/pem.ts';
 import type { KubeadmConfig } from './kubeadm-config.ts';
 import type { Settings } from './settings.ts';
 
@@ -39,10 +39,6 @@ export function parseCredentials(text: string, { files }: Settings): Map<string,
       return [path, credential];
     }),
   );
-}
-
-export function certificatesIn(text: string): X509Certificate[] {
-  return certificateBlocks(text).flatMap((block) => parsePem(block) ?? []);
 }
 
 /** The names in the API server's current certificate, which a new one must keep. */

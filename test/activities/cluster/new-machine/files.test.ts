@@ -230,6 +230,8 @@ test('a new backup is checked for what a rebuild needs', async () => {
   const files = masterFiles(undefined, keys);
   assert.equal(await check(files), undefined);
   assert.equal(await check(masterFiles()), 'the key of etcd-ca is not in the backup');
+  const damaged = masterFiles(undefined, { ...keys, '/etc/kubernetes/ssl/ca.crt': pem.slice(0, 200) });
+  assert.equal(await check(damaged), 'the certificate ca is damaged');
   files.delete('/var/lib/kubelet/config.yaml');
   assert.equal(await check(files), '/var/lib/kubelet/config.yaml is missing');
 });
