@@ -59,15 +59,21 @@ function assess(observed: ObservedKubelet): Assessment {
     );
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
-  // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
-  const hasValidCertificate =
-    clientFileFault(observed) === undefined && foreignSubject(observed) === undefined;
-  const since = hasValidCertificate ? undefined : kubelet.unit.startedAt;
-  const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, since);
+  const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, earliestOwnRenewal(observed));
   const foreign = foreignIdentity(observed, authenticates);
   if (foreign) return foreign;
   if (!authenticates) return hostFault(observed) ?? authenticationFault(observed);
   return latentFault(observed) ?? leftoverAdmin(observed) ?? hungFault(observed) ?? servingFault(observed);
+}
+
+/** The time from which a renewal of the Lease shows that the running process authenticates. */
+function earliestOwnRenewal(observed: ObservedKubelet): string | undefined {
+  const { unit, identity } = observed.kubelet;
+  // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
+  if (clientFileFault(observed) === undefined && foreignSubject(observed) === undefined) return undefined;
+  if (unit.startedAt === undefined || identity.accepted !== 'rejected') return unit.startedAt;
+  // systemd omits the fraction of a second, in which the previous process may still have renewed the Lease.
+  return new Date(Date.parse(unit.startedAt) + 1000).toISOString();
 }
 
 /**

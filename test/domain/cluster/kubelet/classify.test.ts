@@ -258,6 +258,20 @@ test('a Lease renewed by the previous kubelet process does not show that this pr
   assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'bootstrapRejected');
 });
 
+test('a renewal within the second of the start does not show that a rejected kubelet is authenticated', () => {
+  const observation = healthyObservation();
+  const kubelet = kubeletOf(observation, 'master-1');
+  const { node } = masterOf(observation, 'master-1');
+  assert.ok(node.known);
+  kubelet.identity = { accepted: 'rejected' };
+  kubelet.unit.startedAt = secondsAfter(observedAt, -10);
+  const standings = [-9.5, -9].map((seconds) => {
+    node.value.leaseRenewedAt = secondsAfter(observedAt, seconds);
+    return classify(masterOf(observation, 'master-1'), observation).standing;
+  });
+  assert.deepEqual(standings, ['lost', 'latent']);
+});
+
 test('a kubelet that starts with another node’s certificate is lost immediately, before its Lease expires', () => {
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
