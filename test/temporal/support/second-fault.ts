@@ -20,7 +20,9 @@ import { serveRestartable } from './restartable-site.ts';
  * With `only`, it tests just these incidents, and just the steps whose safety check is a separate activity.
  */
 export function describeSecondFaults(only?: string[]): void {
-  describe('a second fault while the worker is down', { concurrency: 10 }, () => {
+  // A test of every step makes dozens of runs. With more neighbors, it would reach its time limit on a slow machine.
+  const concurrency = only ? 10 : 4;
+  describe('a second fault while the worker is down', { concurrency }, () => {
     const site = serveRestartable();
     let clusters = 0;
 
