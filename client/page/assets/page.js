@@ -5,6 +5,8 @@ const main = /** @type {HTMLElement} */ (document.querySelector('main'));
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+byId('without-script').remove();
+
 /** The name, role and attestation of a passkey that is not yet tested. */
 let enrollment = {};
 

@@ -78,9 +78,10 @@ export function layout({ title, sections, refreshMs }: View, isSignedIn: boolean
             ${isSignedIn && html`<form data-action="sign-out"><button class="link">Sign out</button></form>`}
           </nav>
         </header>
-        <noscript
-          ><p class="card warning">Signing in, deciding and live progress need JavaScript.</p></noscript
-        >
+        <p id="without-script" class="card warning">
+          Signing in, deciding and live progress do not work, because this page's script has not loaded.
+          Reload the page, and check that JavaScript is enabled.
+        </p>
         <p id="trouble" class="card warning" role="alert"></p>
         <p id="message" class="card healthy" role="status" tabindex="-1"></p>
         <p id="announcement" class="unseen" role="status"></p>

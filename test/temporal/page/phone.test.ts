@@ -165,6 +165,14 @@ describe('From a phone', { concurrency: true, timeout: 400_000, skip: withoutChr
     assert.deepEqual(await responsesOf(cluster), []);
   });
 
+  it('a page whose script has not loaded says so', async () => {
+    const phone = await newPhone(site.browser);
+    await phone.page.route('**/page.js', (route) => route.abort());
+    await phone.page.goto(`${site.origin}/enroll`);
+    await phone.see('script has not loaded');
+    await phone.screenshot('without-script');
+  });
+
   it('a plan that has changed cannot be approved until it is shown, and can then be rejected', async () => {
     const cluster = 'simulated-changing';
     const [{ link }, erik] = await Promise.all([site.propose(cluster), site.approver('erik@example.com')]);

@@ -45,6 +45,18 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
     'console',
     (line) => void (/Content.Security.Policy|Trusted/.test(line.text()) && errors.push(line.text())),
   );
+  const failedLoads: string[] = [];
+  page.on('requestfailed', (request) =>
+    failedLoads.push(`${request.url()}: ${request.failure()?.errorText}`),
+  );
+  page.on(
+    'response',
+    (response) => response.ok() || failedLoads.push(`${response.url()}: ${response.status()}`),
+  );
+  const goTo = async (url: string) => {
+    await page.goto(url);
+    assert.equal(await page.locator('#without-script').count(), 0, failedLoads.join('\n'));
+  };
   const actions: string[] = [];
   const button = (name: string): Locator => page.getByRole('button', { name, exact: true });
   return {
@@ -52,7 +64,7 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
     actions,
     async open(link) {
       actions.push('open the link');
-      await page.goto(link);
+      await goTo(link);
     },
     async tap(name) {
       actions.push(`tap ${name}`);
@@ -64,7 +76,7 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
     },
     see: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
     async enroll(origin, name, create = 'Create a passkey') {
-      await page.goto(`${origin}/enroll`);
+      await goTo(`${origin}/enroll`);
       await page.getByLabel('Your name').fill(name);
       await button(create).tap();
       await button('Test the passkey').tap();
