@@ -69,11 +69,11 @@ export function simulatedQuorumActions(
       Object.assign(load(), { apiReachable: true, signerAlive: true });
       return { changed: true, sentence: 'The API responds.' };
     },
-    admitNext: async ({ nodes }) => {
+    admitNext: async ({ pins, nodes }) => {
       // Avoids a busy loop: OldMemberGuard retries immediately for as long as a kubelet is broken.
       if (!nodes.every((node) => kubeletReports(load(), node)))
         await heartbeating((signal) => sleep(1000, signal));
-      return admit(load(), nodes);
+      return admit(load(), pins.first, nodes);
     },
     proveQuorumServes: async ({ pins }) => verifyVoters(load(), membersAtEnd(pins)),
     proveEtcdWhole: async ({ pins }) => verifyVoters(load(), Object.keys(pins.hosts)),
@@ -127,8 +127,12 @@ function waitingAmong(cluster: EtcdModel, nodes: string[]): string[] {
   return nodes.filter((node) => serving(cluster, node)?.learner !== false);
 }
 
-function admit(cluster: EtcdModel, nodes: string[]): Admission {
-  const [node] = waitingAmong(cluster, nodes);
+function admit(cluster: EtcdModel, first: string, nodes: string[]): Admission {
+  const candidates = waitingAmong(cluster, nodes);
+  // The real activity lists the members on the first master, and then inspects every waiting one.
+  const unreachable = [first, ...candidates].find((one) => !etcdMasterIn(cluster, one).ssh);
+  if (unreachable) throw failure('NodeUnreachable', `ssh ${unreachable}: Connection refused`);
+  const [node] = candidates;
   if (node === undefined) return { waiting: [] };
   const master = etcdMasterIn(cluster, node);
   if (master.stopped) cluster.effects.push(`release ${node}`);
