@@ -263,7 +263,7 @@ test('a renewal within the second of the start does not show that a rejected kub
   const kubelet = kubeletOf(observation, 'master-1');
   const { node } = masterOf(observation, 'master-1');
   assert.ok(node.known);
-  kubelet.identity = { accepted: 'rejected' };
+  kubelet.identity = { accepted: 'rejected', detail: 'Unauthorized' };
   kubelet.unit.startedAt = secondsAfter(observedAt, -10);
   const standings = [-9.5, -9].map((seconds) => {
     node.value.leaseRenewedAt = secondsAfter(observedAt, seconds);
