@@ -1,8 +1,8 @@
 import { hash, X509Certificate } from 'node:crypto';
 
-/** The text of each certificate in a bundle, whether or not it is valid. */
+/** The text of each certificate in a bundle, whether or not it is valid or complete. */
 export function certificateBlocks(text: string): string[] {
-  return text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
+  return text.match(/-----BEGIN CERTIFICATE-----.*?(?:-----END CERTIFICATE-----|(?=-----BEGIN )|$)/gs) ?? [];
 }
 
 /** The first certificate in the text, or undefined if it is missing or damaged. */
@@ -23,7 +23,10 @@ export function certificatesIn(bundle: string): X509Certificate[] {
   return certificateBlocks(bundle).flatMap((block) => parsePem(block) ?? []);
 }
 
-/** Identifies a CA. Unlike the certificate's fingerprint, it stays the same after a renewal. */
-export function publicKeyDigest({ publicKey }: X509Certificate): string {
-  return hash('sha256', publicKey.export({ type: 'spki', format: 'der' }));
+/** The SHA-256 of each public key in a CA bundle. Unlike a fingerprint, it stays the same after a renewal. */
+export function authoritiesIn(bundle: string): string[] {
+  const keys = certificatesIn(bundle).map(({ publicKey }) =>
+    publicKey.export({ type: 'spki', format: 'der' }),
+  );
+  return [...new Set(keys.map((key) => hash('sha256', key)))];
 }

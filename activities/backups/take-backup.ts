@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import type { StoredBackup } from '../../domain/backups/backup.ts';
 import {
@@ -11,7 +10,7 @@ import { type BackupSource, type Candidate, chooseSources } from '../../domain/b
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import { platformOf } from '../../domain/platform/index.ts';
 import { progressOf } from '../../domain/text.ts';
-import { certificateBlocks, publicKeyDigest } from '../../lib/pem.ts';
+import { authoritiesIn } from '../../lib/pem.ts';
 import { readingOf } from '../cluster/control-plane/readings.ts';
 import { parseView, requireKnown } from '../cluster/etcd/parse/member-view.ts';
 import { runScript } from '../cluster/etcd/run-script.ts';
@@ -193,9 +192,4 @@ async function inspect(access: ClusterAccess, node: string, runId: string): Prom
     spareBytes: count(requireValue(values, 'spare'), 'spare'),
     hasApiServer: values['apiServer'] === 'yes',
   };
-}
-
-/** Throws if a certificate is damaged. */
-export function authoritiesIn(bundle: string): string[] {
-  return [...new Set(certificateBlocks(bundle).map((pem) => publicKeyDigest(new X509Certificate(pem))))];
 }

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { authoritiesIn } from './discovery/credential.ts';
+import { authoritiesIn } from '../../lib/pem.ts';
 import { sharesAuthority } from './discovery/machine.ts';
 import { parseDestination, type Route, settingsOf } from './ssh/routes.ts';
 import { listRescues, type RescueRecord } from './state.ts';

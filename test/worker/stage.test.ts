@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { authoritiesIn } from '../../activities/backups/take-backup.ts';
+import { authoritiesIn } from '../../lib/pem.ts';
 import { destinationIn } from '../../worker/storage/stage.ts';
 import { certificate } from '../activities/support/certificates.ts';
 import { copy } from '../domain/backups/copies.ts';

@@ -1,4 +1,3 @@
-import { authoritiesIn } from '../../activities/backups/take-backup.ts';
 import { discardStaged } from '../../activities/cluster/etcd/discard-staged.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { count, requireValue, type Values } from '../../activities/connections/node/script-values.ts';
@@ -7,6 +6,7 @@ import type { NodeScriptCall } from '../../activities/connections/node/transport
 import { type CopyRecord, isSameCluster } from '../../domain/backups/record.ts';
 import { spaceForCopy } from '../../domain/backups/source.ts';
 import { sizeOf } from '../../domain/text.ts';
+import { authoritiesIn } from '../../lib/pem.ts';
 import { decryptFiles, type OnProgress, type OpenCopy } from './copies.ts';
 
 /** Puts a decrypted snapshot on a master, over SSH from this machine. The key stays in this process. */

@@ -4,7 +4,7 @@ import type { ApiTarget } from '../../../activities/connections/api/kubeconfig.t
 import { DialedAgent } from '../../../activities/connections/api/route.ts';
 import { isHostName } from '../../../domain/cluster/master-entry.ts';
 import { perPlatform } from '../../../domain/platform/index.ts';
-import { certificatesIn, parsePem, publicKeyDigest } from '../../../lib/pem.ts';
+import { parsePem } from '../../../lib/pem.ts';
 import type { Login } from '../ssh/login.ts';
 
 /** The admin kubeconfig that names the cluster's API endpoint. */
@@ -62,10 +62,6 @@ export function parseCredential(text: string): Credential | undefined {
 
 export function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
-}
-
-export function authoritiesIn(bundle: string): string[] {
-  return certificatesIn(bundle).map(publicKeyDigest);
 }
 
 /** Connects to the API endpoint through the master, because this machine often cannot reach it directly. */

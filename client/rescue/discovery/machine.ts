@@ -10,11 +10,12 @@ import { jsonFields } from '../../../domain/approvals/input.ts';
 import { isHostName } from '../../../domain/cluster/master-entry.ts';
 import { supportedPlatforms } from '../../../domain/platform/installation.ts';
 import { type PlatformName, platformNames } from '../../../domain/platform/platform.ts';
+import { authoritiesIn } from '../../../lib/pem.ts';
 import { adaptToSpeed } from '../../../lib/time-limits.ts';
 import { RescueError } from '../error.ts';
 import type { Login } from '../ssh/login.ts';
 import { labelOf } from '../ssh/routes.ts';
-import { adminKubeconfigOn, authoritiesIn, type Credential, hostOf, parseCredential } from './credential.ts';
+import { adminKubeconfigOn, type Credential, hostOf, parseCredential } from './credential.ts';
 
 /** A node that the cluster refers to. Some sources have no names. */
 export interface NodeAddress {
@@ -107,7 +108,7 @@ function parseMachine(values: Values): Omit<Machine, 'login' | 'platformName'> {
     role: role === 'master' || role === 'worker' ? role : 'none',
     addresses,
     apiPort: count(get('apiPort'), 'apiPort'),
-    authorities: [...new Set(authoritiesIn(bundle))],
+    authorities: authoritiesIn(bundle),
     server: server ? hostOf(server) : undefined,
     credential: parseCredential(get('admin')),
     ...stored,
