@@ -12,6 +12,7 @@ import { sleep } from '../../lib/wait.ts';
 import { failure } from '../common/failure.ts';
 import { heartbeating } from '../common/heartbeat.ts';
 import { hasQuorum, serving } from '../simulator/etcd/operator.ts';
+import { requireReachable } from '../simulator/etcd/ssh.ts';
 import { etcdMasterIn, type EtcdModel } from '../simulator/etcd/state.ts';
 import { change, unchanged } from '../simulator/kubelet/actions.ts';
 import { observationOf } from '../simulator/observe.ts';
@@ -130,8 +131,7 @@ function waitingAmong(cluster: EtcdModel, nodes: string[]): string[] {
 function admit(cluster: EtcdModel, first: string, nodes: string[]): Admission {
   const candidates = waitingAmong(cluster, nodes);
   // The real activity lists the members on the first master, and then inspects every waiting one.
-  const unreachable = [first, ...candidates].find((one) => !etcdMasterIn(cluster, one).ssh);
-  if (unreachable) throw failure('NodeUnreachable', `ssh ${unreachable}: Connection refused`);
+  for (const one of [first, ...candidates]) requireReachable(cluster, one);
   const [node] = candidates;
   if (node === undefined) return { waiting: [] };
   const master = etcdMasterIn(cluster, node);

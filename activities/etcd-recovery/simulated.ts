@@ -12,6 +12,7 @@ import { isRecoveryOver } from '../engine/temporal/run-over.ts';
 import { spaceOn } from '../simulator/etcd/database.ts';
 import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from '../simulator/etcd/observe.ts';
 import { serving } from '../simulator/etcd/operator.ts';
+import { requireReachable } from '../simulator/etcd/ssh.ts';
 import { etcdMasterIn, type EtcdModel } from '../simulator/etcd/state.ts';
 import { change, unchanged } from '../simulator/kubelet/actions.ts';
 import { simulationOf } from '../simulator/platforms.ts';
@@ -232,8 +233,4 @@ function targetOf(cluster: EtcdModel, { pins }: EtcdActivityInput) {
   const { node } = pins.target;
   requireReachable(cluster, node);
   return { master: etcdMasterIn(cluster, node), node };
-}
-
-function requireReachable(cluster: EtcdModel, node: string): void {
-  if (!etcdMasterIn(cluster, node).ssh) throw failure('NodeUnreachable', `ssh ${node}: Connection refused`);
 }
