@@ -52,6 +52,8 @@ export function kubeadmConfigOf(
   const cluster = clusterSchema.parse(
     clusterConfiguration === undefined ? guessedCluster(settings, texts) : parse(clusterConfiguration),
   );
+  if (cluster.etcd?.external === undefined && runsEtcdElsewhere(settings))
+    cluster.etcd = { external: externalEtcdOf(settings, texts) };
   const advertiseAddress = addressOf(settings, texts, master.address);
   const ports = /(?:--secure-port=|\b(?:containerPort|port): |\.endpoint: .*:)(\d+)/g;
   const bindPort = Number(mostCommon(texts.slice(1, 2), ports) ?? 6443);
@@ -100,6 +102,25 @@ function guessedCluster({ changes }: Settings, texts: string[]): object {
     kubernetesVersion,
     imageRepository: mostCommon(texts, image),
     certificatesDir: mostCommon(texts, /--(?:client-ca|root-ca|cluster-signing-cert)-file=(\S+)\/ca\.crt/g),
+  };
+}
+
+/**
+ * Whether the master itself shows that etcd is not a static pod. A generated manifest would then start a second etcd.
+ * The API server's flags alone do not overrule a stored configuration or local data: the manifest may have been lost.
+ */
+function runsEtcdElsewhere({ hasEtcdUnit, externalEtcd, clusterConfiguration, etcdData }: Settings): boolean {
+  return (
+    hasEtcdUnit || (externalEtcd.length > 0 && clusterConfiguration === undefined && etcdData.length === 0)
+  );
+}
+
+function externalEtcdOf({ externalEtcd }: Settings, texts: string[]): object {
+  return {
+    endpoints: externalEtcd,
+    caFile: mostCommon(texts, /--etcd-cafile=(\S+)/g),
+    certFile: mostCommon(texts, /--etcd-certfile=(\S+)/g),
+    keyFile: mostCommon(texts, /--etcd-keyfile=(\S+)/g),
   };
 }
 

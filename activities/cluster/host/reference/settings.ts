@@ -28,6 +28,10 @@ export interface Settings {
   patches: string | undefined;
   /** The directories with a cluster's etcd data. */
   etcdData: string[];
+  /** The API server's etcd servers, if this master has no etcd manifest and they are not on the loopback address. */
+  externalEtcd: string[];
+  /** Whether one of these servers is a systemd unit on this master. */
+  hasEtcdUnit: boolean;
   /** Undefined if the runtime did not list them. */
   images: string[] | undefined;
   runtime: { name: string; endpoint: string; defaults: string };
@@ -76,6 +80,8 @@ export function parseSettings(values: Values): Settings {
     kubeletConfiguration: configMapEntry(objects, 'kubelet-config', 'kubelet', values['kubeletConfig']),
     patches: values['patches'],
     etcdData: linesOf(textOf('etcdData')).map((path) => posix.resolve('/', path)),
+    externalEtcd: textOf('externalEtcd').split(',').filter(Boolean),
+    hasEtcdUnit: textOf('hasEtcdUnit') === 'yes',
     images: parseImages(values['images']),
     runtime: {
       name: requireValue(values, 'runtimeName'),

@@ -170,6 +170,10 @@ for name in copies authorities etcdData objects kubeadmConfig kubeletConfig imag
         cpr::report_file "$name" "$WORK_DIR/$name"
     fi
 done
+cpr::report externalEtcd "$EXTERNAL_ETCD"
+if etcd_unit::is_used; then
+    cpr::report hasEtcdUnit yes
+fi
 cpr::report runtimeEndpoint "$RUNTIME_ENDPOINT"
 cpr::report runtimeName "$RUNTIME"
 cpr::report endedAt "${EPOCHREALTIME:-$(date +%s.%6N)}"

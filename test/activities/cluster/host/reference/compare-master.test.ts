@@ -288,3 +288,29 @@ it("without kubeadm's stored configuration, a lost manifest is not written from 
   assert.match(incomplete!, /stored configuration was not found/);
   assert.match(items.find(({ path }) => path === api)!.consequence!, /own settings are unknown/);
 });
+
+describe("if etcd's manifest is missing and the API server uses other addresses", () => {
+  const externalEtcd = 'https://192.0.2.1:2379,https://192.0.2.2:2379';
+  const nothingStored = { kubeadmConfig: '', etcdData: '' };
+
+  for (const [situation, values, isMissed] of [
+    ['etcd runs under systemd', { hasEtcdUnit: 'yes' }, false],
+    ['the master has neither etcd data nor a stored configuration', nothingStored, false],
+    ['the stored configuration has a local etcd', { etcdData: '' }, true],
+    ['the master has etcd data', { kubeadmConfig: '' }, true],
+  ] as const)
+    it(`the manifest is ${isMissed ? 'a' : 'no'} difference if ${situation}`, async () => {
+      const { items, compared } = await compareWith(
+        { [etcd]: undefined },
+        (objects) => ('kubeadmConfig' in values ? '' : objects),
+        { externalEtcd, ...values },
+      );
+      assert.equal(
+        items.some(({ path }) => path === etcd),
+        isMissed,
+      );
+      const { external } = parse(compared.config.split('---\n')[1]!).etcd ?? {};
+      assert.equal(external?.endpoints.join(), isMissed ? undefined : externalEtcd);
+      assert.equal(external?.caFile, isMissed ? undefined : '/etc/kubernetes/pki/etcd/ca.crt');
+    });
+});
