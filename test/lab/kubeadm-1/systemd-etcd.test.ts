@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { exitCodes } from '../../../client/exit-codes.ts';
 import { recoveries } from '../../../domain/runbooks/index.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
 import {
   backUp,
   documented,
@@ -22,8 +23,21 @@ const { fixture, lab } = kubeadm;
 const sh = (script: string) => kubeadm.sh('master-0', script);
 const identity = `--identity=${identityOf(lab)}`;
 
+async function leaders(): Promise<string[]> {
+  const leases = ['lease/kube-controller-manager', 'lease/kube-scheduler'];
+  const holders = '--output=jsonpath={.items[*].spec.holderIdentity}';
+  return (await lab.kubectl(['get', '--namespace=kube-system', ...leases, holders])).split(' ');
+}
+
 test('etcd under systemd passes the checks', async (t) => {
+  const before = await leaders();
   await sh(readFileSync(new URL('../support/backups/to-systemd-etcd.sh', import.meta.url), 'utf8'));
+  // The old Leases look valid for a while, and expire before the restarted controllers acquire them.
+  await waitUntil(
+    'the controllers have new leaders',
+    async () => (await leaders()).find((holder) => before.includes(holder)) ?? true,
+    { withinMs: 120_000 },
+  );
   await kubeadm.expectCauses();
   const shown = await cpr(fixture, ['diagnose', lab.name, '-o', 'wide']);
   t.diagnostic(shown);
