@@ -6,6 +6,7 @@ import { shellWord } from '../../shell.ts';
 import { listOf } from '../../text.ts';
 import { isCause, isCausedBy, isFixedBy } from '../causes/causes.ts';
 import type { Finding } from '../finding.ts';
+import { systemdEtcdFindings } from '../findings/etcd/systemd.ts';
 import { programNames } from '../programs.ts';
 import { faultsIn } from '../repairs/faults.ts';
 import { blameOn, isRevertible } from './blame.ts';
@@ -16,7 +17,10 @@ import { suspectsOf } from './suspects.ts';
  * Reports the differences that explain a failure as its cause, and the findings about that failure as their effects.
  */
 export function explainByDifferences(findings: Finding[], observation: Observation): Finding[] {
-  const causes = findings.filter((one) => isCause(one) && one.severity !== 'info');
+  // etcd under systemd depends on none of the compared files.
+  const isAboutEtcdUnit = ({ code }: Finding) =>
+    observation.installation?.systemdEtcd !== undefined && systemdEtcdFindings.has(code);
+  const causes = findings.filter((one) => isCause(one) && one.severity !== 'info' && !isAboutEtcdUnit(one));
   const blames = observation.masters.flatMap((master) => {
     const blame = blameOn(master, causes, observation);
     const own = causes.filter((cause) => suspectsOf(cause, master).length > 0);

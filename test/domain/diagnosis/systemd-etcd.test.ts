@@ -4,14 +4,17 @@ import {
   apiUnreachable,
   healthyObservation,
 } from '../../../activities/simulator/observations/control-plane.ts';
+import type { Difference } from '../../../domain/cluster/host/differences.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { missingFile } from '../../support/faults/differences.ts';
 
-function etcdFindings(down: number, membersAreMasters = true) {
+function etcdFindings(down: number, membersAreMasters = true, items: Difference[] = []) {
   const observation = down > 1 ? apiUnreachable(healthyObservation()) : healthyObservation();
   observation.installation = { externalEtcd: [], systemdEtcd: { membersAreMasters } };
   for (const [at, master] of observation.masters.entries()) {
     master.etcd = known({ healthy: at >= down, detail: 'probed', isExternal: true }, 'ssh');
+    master.differences = known({ items }, 'read-settings.sh');
     delete master.member;
   }
   return diagnose(observation, known({ runs: [], leaseWatched: false }, '')).filter(({ code }) =>
@@ -32,4 +35,9 @@ for (const [down, code] of [
 
 test('quorum is not judged from the masters if there are other members', () => {
   assert.deepEqual(etcdFindings(2, false), []);
+});
+
+test("the kubelet's files do not explain the failure of a unit that does not depend on it", () => {
+  const lost = missingFile('kubelet', '/var/lib/kubelet/config.yaml');
+  for (const down of [1, 2]) assert.deepEqual(etcdFindings(down, true, [lost]), etcdFindings(down));
 });
