@@ -38,7 +38,7 @@ export function blameOn(
     (one) =>
       one.choice !== 'keep' &&
       one.readBy.some((program) => mayAffect(program, failing)) &&
-      !namesFormerAddress(one, master) &&
+      !namesFormerAddress(one, all, master) &&
       !awaitsNewMember(one, master, causes),
   );
   const errors = errorsOn(master, own, observation);
@@ -81,12 +81,19 @@ function namedByNode(
  * Whether the difference results from a move of the machine, although the errors quote its value. Either a setting such
  * as `--node-ip` still agrees with etcd on the former address, or reverting the setting would bring that address back.
  */
-function namesFormerAddress({ found, expected, readBy }: Difference, master: MasterObservation): boolean {
-  // An address that only etcd's own manifest has may be a typing error.
-  const lines = readBy.includes('etcd') ? expected : [...found, ...expected];
+function namesFormerAddress(difference: Difference, all: Difference[], master: MasterObservation): boolean {
+  const outsideEtcd = all.filter(({ readBy }) => !readBy.includes('etcd')).flatMap(({ found }) => found);
+  return addressChangesOf(master).some(
+    ({ from }) =>
+      hasAddress(difference.expected, from) ||
+      // An address that only etcd's own manifest has may be a typing error.
+      (hasAddress(difference.found, from) && hasAddress(outsideEtcd, from)),
+  );
+}
+
+function hasAddress(lines: string[], address: string): boolean {
   const text = lines.join('\n');
-  const words = new Set([...text.split(/[^\d.]+/), ...text.split(/[^\da-f:]+/i)]);
-  return addressChangesOf(master).some(({ from }) => words.has(from));
+  return [...text.split(/[^\d.]+/), ...text.split(/[^\da-f:]+/i)].includes(address);
 }
 
 /** etcd cannot start on a master whose member was removed. EtcdRecovery adds one, with the quarantined manifest. */

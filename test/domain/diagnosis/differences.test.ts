@@ -299,3 +299,27 @@ it('no missing file is blamed on a master that was reset', () => {
   const { code, blamed } = causeOf(reset, missing);
   assert.deepEqual([code, blamed], ['MasterReset', undefined]);
 });
+
+describe("an address in etcd's manifest that the master does not have", () => {
+  const inEtcd = altered('listen-peer-urls', {
+    readBy: ['etcd'],
+    reference: 'another master',
+    found: ['- --listen-peer-urls=https://10.78.0.11:2380'],
+    expected: ['- --listen-peer-urls=https://10.0.0.21:2380'],
+    defect: 'names an address that the machine does not have',
+  });
+
+  it('is a typing error if no other file has it', () => {
+    assert.equal(causeOf(moved, inEtcd).blamed, inEtcd.id);
+  });
+
+  it("is the former address if the API server's manifest has it too", () => {
+    const inApiServer = altered('advertise-address', {
+      reference: 'another master',
+      found: ['- --advertise-address=10.78.0.11'],
+      expected: ['- --advertise-address=10.0.0.21'],
+    });
+    const { remedy, blamed } = causeOf(moved, inEtcd, inApiServer);
+    assert.deepEqual([remedy, blamed], [{ runbook: 'AddressChange', target: 'master-0' }, undefined]);
+  });
+});
