@@ -49,11 +49,7 @@ export function kubeadmConfigOf(
       .flat()
       .join('\n'),
   );
-  const cluster = clusterSchema.parse(
-    clusterConfiguration === undefined ? guessedCluster(settings, texts) : parse(clusterConfiguration),
-  );
-  if (cluster.etcd?.external === undefined && runsEtcdElsewhere(settings))
-    cluster.etcd = { external: externalEtcdOf(settings, texts) };
+  const cluster = clusterOf(settings, texts);
   const advertiseAddress = addressOf(settings, texts, master.address);
   const ports = /(?:--secure-port=|\b(?:containerPort|port): |\.endpoint: .*:)(\d+)/g;
   const bindPort = Number(mostCommon(texts.slice(1, 2), ports) ?? 6443);
@@ -88,6 +84,13 @@ export function kubeadmConfigOf(
         ...(kubeletConfiguration ? [kubeletConfiguration] : []),
       ].join('---\n'),
   };
+}
+
+function clusterOf(settings: Settings, texts: string[]): z.infer<typeof clusterSchema> {
+  const { clusterConfiguration: stored } = settings;
+  const cluster = clusterSchema.parse(stored === undefined ? guessedCluster(settings, texts) : parse(stored));
+  if (cluster.etcd?.external !== undefined || !runsEtcdElsewhere(settings)) return cluster;
+  return { ...cluster, etcd: { external: externalEtcdOf(settings, texts) } };
 }
 
 function guessedCluster({ changes }: Settings, texts: string[]): object {

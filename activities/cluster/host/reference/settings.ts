@@ -28,7 +28,7 @@ export interface Settings {
   patches: string | undefined;
   /** The directories with a cluster's etcd data. */
   etcdData: string[];
-  /** The API server's etcd servers, if this master has no etcd manifest and they are not on the loopback address. */
+  /** The API server's etcd servers, if they do not appear to include a static pod on this master. */
   externalEtcd: string[];
   /** Whether one of these servers is a systemd unit on this master. */
   hasEtcdUnit: boolean;
