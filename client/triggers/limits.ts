@@ -3,6 +3,7 @@ import { isIPv6 } from 'node:net';
 /** Server limits. Tests can override them. */
 export interface Limits {
   bodyBytes: number;
+  handshakeTimeoutMs: number;
   /** Timeout for the headers, and again for the body. */
   readTimeoutMs: number;
   responseTimeoutMs: number;
@@ -21,6 +22,7 @@ interface RateLimit {
 
 export const defaultLimits: Limits = {
   bodyBytes: 1_000_000,
+  handshakeTimeoutMs: 5000,
   readTimeoutMs: 5000,
   responseTimeoutMs: 60_000,
   connections: 200,

@@ -38,7 +38,7 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
     // An untrusted certificate does not authenticate, but a client may send one along with a token.
     requestCert: triggers.clientAuthorities !== undefined,
     rejectUnauthorized: false,
-    handshakeTimeout: limits.readTimeoutMs,
+    handshakeTimeout: limits.handshakeTimeoutMs,
   });
   await using started = new AsyncDisposableStack();
   started.defer(serve(server, { ...options, limits }));
@@ -107,7 +107,7 @@ function serve(
     response.once('close', () => inFlight.delete(response));
     void handleRequest(request, response, service);
   });
-  server.on('clientError', handleClientError);
+  server.on('clientError', (error, socket) => handleClientError(error, socket, limits));
   return async () => {
     const closed = once(server, 'close');
     server.close();
@@ -140,8 +140,10 @@ function trackConnections(server: Server, maxPerAddress: number, isProxy: Addres
 }
 
 /** Handles requests that Node could not parse or that timed out. The target API is not known at this point. */
-function handleClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
-  if (!socket.writable || error.code === 'ECONNRESET') return void socket.destroy();
+function handleClientError(error: NodeJS.ErrnoException, socket: Duplex, { readTimeoutMs }: Limits): void {
+  const canRespond =
+    socket.writable && error.code !== 'ECONNRESET' && error.code !== 'ERR_TLS_HANDSHAKE_TIMEOUT';
+  if (!canRespond) return void socket.destroy();
   const { status, body } =
     error.code === 'ERR_HTTP_REQUEST_TIMEOUT'
       ? defaultErrorResponse('TooSlow', 'The complete request was not received in time.')
@@ -151,4 +153,6 @@ function handleClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
   const text = JSON.stringify(body);
   const head = `HTTP/1.1 ${status} Refused\r\ncontent-type: application/json\r\ncontent-length: ${text.length}\r\nconnection: close`;
   socket.end(`${head}\r\n\r\n${text}`);
+  // A client that never closes its side would count against the connection limits forever.
+  setTimeout(() => socket.destroy(), readTimeoutMs).unref();
 }

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
-import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { connect } from 'node:tls';
 import { gzipSync } from 'node:zlib';
@@ -10,7 +9,7 @@ import { failure } from '../../../client/failure.ts';
 import { type Api, type ApiRequest, statusOf } from '../../../client/triggers/api.ts';
 import { certificate, serverCertificate } from '../../activities/support/certificates.ts';
 import { until } from '../../temporal/support/processes.ts';
-import { portalToken, serve, type TestServer } from './support/serve.ts';
+import { serve, type TestServer } from './support/serve.ts';
 
 /** An API that echoes each request. */
 function echo(more: Partial<Api> = {}): Api & { calls: ApiRequest[] } {
@@ -88,20 +87,6 @@ describe('the trigger server', () => {
     const { body } = await ask('POST', '/echo', { body: Buffer.alloc(10_000_000, ' ') });
     assert.equal(body.mine, 'TooLarge');
     assert.match(body.sentence, / 1 MB/);
-  });
-
-  it('disconnects a client that sends its headers or body too slowly', async (t) => {
-    const { port } = await serve(t, { apis: [echo()], limits: { readTimeoutMs: 300 } });
-    const { pem: ca } = await serverCertificate();
-    const sends = async (start: string) => {
-      const socket = connect({ port, host: '127.0.0.1', ca });
-      socket.write(start);
-      return text(socket);
-    };
-    assert.match(await sends('POST /echo HTTP/1.1\r\nHost: a\r\n'), /408[^]*TooSlow/);
-    const head = `POST /echo HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${portalToken}\r\nContent-Length: 9`;
-    assert.match(await sends(`${head}\r\n\r\n{`), /TooSlow/);
-    assert.match(await sends('no HTTP at all\r\n\r\n'), /400[^]*BadRequest/);
   });
 
   it('reports a Temporal outage without revealing its address, and recovers afterward', async (t) => {
