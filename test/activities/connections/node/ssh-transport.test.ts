@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { approvedOnly } from '../../../../activities/connections/node/transport.ts';
 import { codeOf, scriptHashes, scriptInput } from '../../../../activities/shell/scripts.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
@@ -103,11 +108,6 @@ describe('the SSH transport', { concurrency: 4 }, () => {
     await assert.rejects(transport.run({ ...call, timeoutMs: 200 }), fails('NodeUnreachable'));
   });
 
-  it('kills a hung script with its child processes, and reports an unknown outcome', async (t) => {
-    const transport = fakeSshTransport(t, 'master-1', [nonce, begin, 'sleep 60 & wait'].join('\n'));
-    await assert.rejects(transport.run({ ...call, timeoutMs: 700 }), fails('OutcomeUnknown'));
-  });
-
   it('kills a script that never stops printing', async (t) => {
     const transport = fakeSshTransport(t, 'master-1', [nonce, begin, 'exec yes'].join('\n'));
     await assert.rejects(transport.run(call), /more than \d+ bytes/);
@@ -117,7 +117,8 @@ describe('the SSH transport', { concurrency: 4 }, () => {
     const transport = fakeSshTransport(t, 'master-1', 'exec sleep 60');
     const abort = new AbortController();
     const running = transport.run({ ...call, signal: abort.signal });
-    setImmediate(() => abort.abort(new Error('cancelled')));
+    await setImmediate();
+    abort.abort(new Error('cancelled'));
     await assert.rejects(running, /cancelled/);
   });
 
@@ -221,4 +222,16 @@ describe('the text of a node script', () => {
   it('has a SHA-256 hash for approvals to bind to', () => {
     for (const [name, hash] of Object.entries(scriptHashes())) assert.match(hash, /^[0-9a-f]{64}$/, name);
   });
+});
+
+// Outside the suite, because its concurrent tests would share the mocked timers.
+it('kills a hung script with its child processes, and reports an unknown outcome', async (t) => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'cpr-hung-'));
+  const begun = join(directory.path, 'begun');
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const transport = fakeSshTransport(t, 'master-1', `${nonce}\n${begin}\nsleep 600 & : >${begun}; wait`);
+  const running = transport.run({ ...call, timeoutMs: 1000 });
+  while (!existsSync(begun)) await setImmediate();
+  t.mock.timers.tick(1000);
+  await assert.rejects(running, fails('OutcomeUnknown'));
 });

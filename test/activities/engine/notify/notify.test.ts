@@ -88,16 +88,16 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
     assert.deepEqual([proxy.got.length, got.length], [1, 1]);
   });
 
-  const transient: [string, Responder, RegExp][] = [
+  const transient: [string, Responder, RegExp, { limitMs: number }?][] = [
     ['is down', respondWith(500, 'oops'), /HTTP 500: oops/],
     ['is overloaded', respondWith(429), /HTTP 429$/],
-    ['is slow', () => {}, /^no response within 0.3 s$/],
+    ['is slow', () => {}, /^no response within 0.3 s$/, { limitMs: 300 }],
     ['closes the connection', (response) => response.destroy(), /^cannot connect .* \(ECONNRESET\)$/],
   ];
-  for (const [how, answer, expected] of transient) {
+  for (const [how, answer, expected, options] of transient) {
     it(`is retried if the service ${how}`, async (t) => {
       const { address } = await receiver(t, answer);
-      const { message, nonRetryable } = await failureOf(send(address, { limitMs: 300 }));
+      const { message, nonRetryable } = await failureOf(send(address, options));
       assert.match(message, expected);
       assert.notEqual(nonRetryable, true);
     });
