@@ -145,6 +145,11 @@ function copyOf(path: string, { settings }: Sources): TrackedFile | undefined {
  */
 const joinFlag = /^\s*- --initial-cluster(=[\w.-]+=https?:|-state=existing$)/;
 
+/** In systemd's files, such text is part of the value. */
+function addsYamlComment({ found, expected }: Edit, { path }: TrackedFile): boolean {
+  return /\.ya?ml$/.test(path) && found.join('\n').replace(/ +#.*/, '') === expected.join('\n');
+}
+
 function compareLines(
   file: TrackedFile,
   text: string,
@@ -152,7 +157,9 @@ function compareLines(
   sources: Sources,
 ): Comparison[] {
   const [base, wanted] = inCommonFormat(text, reference.text);
-  const edits = editsBetween(base, wanted).filter(({ found: [line = ''] }) => !joinFlag.test(line));
+  const edits = editsBetween(base, wanted).filter(
+    (edit) => !joinFlag.test(edit.found[0] ?? '') && !addsYamlComment(edit, file),
+  );
   const other = sources.onOtherMaster(file);
   const shared = new Set((other === undefined ? [] : editsBetween(other, wanted)).map(identityOf));
   const historyOfEdit = (edit: Edit) =>

@@ -163,7 +163,7 @@ function isFlag(line: string): boolean {
 
 /** The flag or key that a line sets. */
 export function keyOf(line: string): string {
-  return /^\s*(?:- )?["']?(--?[\w.-]+|[\w./-]+(?="?\s*[:=]))/.exec(line)?.[1] ?? line.trim();
+  return /^\s*(?:- (?:\{ *)?)?["']?(--?[\w.-]+|[\w./-]+(?="?\s*[:=]))/.exec(line)?.[1] ?? line.trim();
 }
 
 export function isTypo(one: string, other: string): boolean {

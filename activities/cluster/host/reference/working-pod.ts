@@ -1,4 +1,4 @@
-import { parseDocument, stringify } from 'yaml';
+import { isPair, parseDocument, stringify, visit } from 'yaml';
 import { z } from 'zod';
 import type { Difference } from '../../../../domain/cluster/host/differences.ts';
 import { type Edit, keyOf } from './edits.ts';
@@ -41,7 +41,8 @@ export function withLostSettings(generated: string, pod: WorkingPod, current: st
   const before = JSON.stringify(manifest);
   const { spec } = manifest;
   const [container] = spec.containers;
-  const present = new Set(current.split('\n').map(valueOf));
+  // Each line is also read by itself, because the parser skips parts of a damaged file.
+  const present = new Set([current, ...current.split('\n')].flatMap(entriesIn).map(({ value }) => value));
   const isLost = (...values: string[]) => values.every((value) => !present.has(value));
   if (isLost(pod.image)) container.image = pod.image;
   container.command = isLost(...pod.command) ? pod.command : withLostFlags(container.command, pod, isLost);
@@ -91,17 +92,28 @@ function merged<Item extends { name: string }>(generated: Item[] = [], lost: Ite
   return [...new Map([...generated, ...lost].map((item) => [item.name, item])).values()];
 }
 
-/** The word of a list item, or the value of a key. */
-function valueOf(line: string): string {
-  return line
-    .trim()
-    .replace(/^(- )?("?\w+"?:( +|$))?/, '')
-    .replace(/^(["'])(.*)\1,?$/, '$2');
+/** Every value in a piece of YAML or JSON, with its key. An item of a list has no key. */
+function entriesIn(text: string): { key: string | undefined; value: string }[] {
+  const entries: ReturnType<typeof entriesIn> = [];
+  visit(parseDocument(text.trim(), { schema: 'failsafe' }), {
+    Scalar(position, { value }, path) {
+      if (position === 'key') return;
+      const parent = path.at(-1);
+      entries.push({ key: isPair(parent) ? String(parent.key) : undefined, value: String(value) });
+    },
+  });
+  return entries;
 }
 
-/** The settings and lines whose values `stored-objects.sh` reads. */
+/** The settings and keys whose values `stored-objects.sh` reads. It also reads the flags. */
 const readSetting = /^-|\.(volumes|volumeMounts|env|image|resources)(\.|$)/;
-const readLine = /^\s*(- ["']?-|(- )?(name|path|mountPath|type|image|value|cpu|memory): )/;
+const readKeys = new Set(['name', 'path', 'mountPath', 'type', 'image', 'value', 'cpu', 'memory']);
+
+function readValuesIn(line: string): string[] {
+  return entriesIn(line)
+    .filter(({ key, value }) => (key === undefined ? value.startsWith('-') : readKeys.has(key)))
+    .map(({ value }) => value);
+}
 
 /** Whether the pod worked with this edit. Undefined if the edit concerns something that was not read. */
 export function historyOf(
@@ -110,9 +122,7 @@ export function historyOf(
   { values }: WorkingPod,
 ): Difference['history'] {
   if (!readSetting.test(setting)) return undefined;
-  const [own = [], wanted = []] = [found, expected].map((lines) =>
-    lines.filter((line) => readLine.test(line)).map(valueOf),
-  );
+  const [own = [], wanted = []] = [found, expected].map((lines) => lines.flatMap(readValuesIn));
   if (own.some((value) => !values.has(value))) return 'new';
   if (wanted.length > 0) return wanted.every((value) => values.has(value)) ? 'new' : 'deliberate';
   return own.length > 0 ? 'deliberate' : undefined;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { drawMistake } from '../../../../../lab/faults/random/mistakes.ts';
-import { compareWith, healthyFiles, withRecordOf } from './recorded-master.ts';
+import { addFlag, compareWith, healthyFiles, withRecordOf } from './recorded-master.ts';
 
 const manifest = (name: string) => `/etc/kubernetes/manifests/${name}.yaml`;
 const [api, etcd, controllers] = ['kube-apiserver', 'etcd', 'kube-controller-manager'].map(manifest) as [
@@ -29,8 +29,6 @@ const settingsIn = (text: string) =>
     .split(/\s+/)
     .filter((word) => word !== '"')
     .toSorted();
-
-const addFlag = (flag: string): [RegExp, string] => [/^ {4}- --.*\n/m, `$&    - ${flag}\n`];
 
 it("a healthy master has no defect, and differs from kubeadm's output in nothing", async () => {
   const { items, incomplete } = await compareWith({});
@@ -139,57 +137,6 @@ it('a manifest that a tool has reformatted differs only in its settings', async 
     items.filter(({ id }) => !usual.has(id)).map(({ setting }) => setting),
     ['--snapshot-count'],
   );
-});
-
-const withPod = async (text: string | undefined, words: string[], olderImage?: string) => {
-  const command = [...parse(healthyFiles.get(api)!).spec.containers[0].command, ...words];
-  const { image } = parse(healthyFiles.get(api)!).spec.containers[0];
-  const pod = [
-    'object /registry/pods/kube-system/kube-apiserver-master-0 0',
-    'volume keys\nhostPath /etc/keys\ncontainer kube-apiserver',
-    `image ${olderImage ?? image}`,
-    ...command.map((word) => `word ${word}`),
-    'mount keys\nmountPath /etc/keys\ncondition ContainersReady\nstatus True\n',
-  ].join('\n');
-  return compareWith({ [api]: text }, (objects) => objects + pod);
-};
-
-describe('the last working pod', () => {
-  const encryption = '--encryption-provider-config=/etc/keys/a.yaml';
-
-  it('has the encryption that an upgrade dropped, but its image and retired flags stay in the past', async () => {
-    const { items, reverted } = await withPod(
-      healthyFiles.get(api),
-      [encryption, '--retired=1'],
-      'api:v1.0.0',
-    );
-    const lost = items.filter(({ path }) => path === api);
-    const { containers, volumes } = parse(reverted(...lost)).spec;
-    const [upgraded] = parse(healthyFiles.get(api)!).spec.containers;
-    assert.deepEqual(containers[0].command, [...upgraded.command, encryption]);
-    assert.equal(containers[0].image, upgraded.image);
-    assert.equal(volumes.at(-1).hostPath.path, '/etc/keys');
-    assert.deepEqual(lost[0]!.symptoms, ['tried to read encrypted data']);
-  });
-
-  it('tells a deliberate flag from a new one', async () => {
-    const text = healthyFiles
-      .get(api)!
-      .replace(...addFlag('--profiling=false'))
-      .replace(...addFlag('--v=x'));
-    const { items } = await withPod(text, ['--profiling=false']);
-    const historyOf = (flag: string) => items.find(({ setting }) => setting === flag)?.history;
-    assert.deepEqual(['--profiling', '--v'].map(historyOf), ['deliberate', 'new']);
-  });
-
-  it('gives a lost manifest the encryption that was added by hand', async () => {
-    const { items, reverted } = await withPod(undefined, [encryption]);
-    const text = reverted(items.find(({ path }) => path === api)!);
-    assert.match(
-      text,
-      /--encryption-provider-config=\/etc\/keys\/a\.yaml\n.*mountPath: \/etc\/keys\n.* path: \/etc\/keys\n/s,
-    );
-  });
 });
 
 describe("containerd's configuration", () => {

@@ -83,3 +83,6 @@ export async function compareWith(
     },
   };
 }
+
+/** The arguments of `replace` that add a flag to a manifest. */
+export const addFlag = (flag: string): [RegExp, string] => [/^ {4}- --.*\n/m, `$&    - ${flag}\n`];
