@@ -11,7 +11,7 @@ import {
   respondsLocally,
   secondsSince,
 } from '../programs.ts';
-import { wasInterrupted } from './interruption.ts';
+import { isDueToOtherMembers, wasInterrupted } from './interruption.ts';
 import { errorsOn, isMentioned } from './mentions.ts';
 import { isExplained, suspectsOf } from './suspects.ts';
 
@@ -49,7 +49,9 @@ export function blameOn(
   if (proven.length > 0) return result(nearest(proven, failing), true);
   const unusable = unusableByCpr(all, own);
   if (unusable.length > 0) return result(unusable, true);
-  if (own.every(isExplained) || mayBeStarting(master, own)) return undefined;
+  const needsNoGuess = (cause: Finding) =>
+    isExplained(cause) || isDueToOtherMembers(cause, master, observation);
+  if (own.every(needsNoGuess) || mayBeStarting(master, own)) return undefined;
   const isCleared = (one: Difference) => one.history === 'deliberate' && wasInterrupted(one, observation);
   const likely = mostLikely(
     candidates.filter((one) => isPlausible(one, failing, master) && !isCleared(one)),
@@ -113,10 +115,9 @@ function unusableByCpr(all: Difference[], causes: Finding[]): Difference[] {
   return all.filter(({ readBy, path, choice }) => readBy.length === 0 && choice !== 'keep' && isNamed(path));
 }
 
-/**
- * A fault in the controller manager or the scheduler cannot make another program fail, because none depends on them.
- */
+/** No program depends on the controller manager or the scheduler, and etcd does not depend on the API server. */
 function mayAffect(program: Program, failing: Program[]): boolean {
+  if (program === 'kube-apiserver') return failing.some((one) => one !== 'etcd');
   return failing.includes(program) || (program !== 'kube-controller-manager' && program !== 'kube-scheduler');
 }
 

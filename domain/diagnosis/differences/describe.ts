@@ -1,8 +1,8 @@
 import { type Blame, type Difference, referenceNames } from '../../cluster/host/differences.ts';
-import { asSentence, cutMiddle, listOf } from '../../text.ts';
+import { asSentence, cutMiddle } from '../../text.ts';
 
 export function describeBlame(node: string, { blamed, isCertain }: Blame): string {
-  const clauses = listOf([...new Set(blamed.map(describeDifference))].slice(0, 3));
+  const clauses = [...new Set(blamed.map(describeDifference))].slice(0, 3).join('; ');
   const isGuess = !isCertain && !blamed.some(({ choice }) => choice === 'revert');
   return asSentence(`on ${node}, ${clauses}`) + (isGuess ? ' No error confirms that this is the cause.' : '');
 }

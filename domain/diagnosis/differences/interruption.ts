@@ -1,7 +1,10 @@
 import type { Difference } from '../../cluster/host/differences.ts';
 import type { Component, Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
-import { mainContainerOf, respondsLocally, secondsSince, unitOf } from '../programs.ts';
+import { failedWith } from '../../cluster/reading.ts';
+import { quorumOf } from '../../cluster/topology.ts';
+import type { Finding } from '../finding.ts';
+import { failedContainerOf, mainContainerOf, respondsLocally, secondsSince, unitOf } from '../programs.ts';
 
 /** The kubelet's longest delay before it restarts a container. */
 const RECOVERY_SECONDS = 300;
@@ -26,4 +29,19 @@ export function wasInterrupted({ readBy, at = '' }: Difference, { masters }: Obs
   return readBy
     .flatMap((program) => dependencies[program] ?? [])
     .some((component) => masters.some((master) => isInterrupted(master, component)));
+}
+
+/** Whether this master's etcd runs, and so many others are down that no change to its files could restore the quorum. */
+export function isDueToOtherMembers(
+  { code }: Finding,
+  master: MasterObservation,
+  { masters }: Observation,
+): boolean {
+  const isRunning = mainContainerOf(master, 'etcd')?.running === true && !failedContainerOf(master, 'etcd');
+  const left = masters.filter((one) => !isMemberDown(one));
+  return code === 'EtcdQuorumLost' && isRunning && left.length < quorumOf(masters.length);
+}
+
+function isMemberDown(master: MasterObservation): boolean {
+  return failedWith(master.kubelet, 'NoResponse') || mainContainerOf(master, 'etcd')?.running === false;
 }

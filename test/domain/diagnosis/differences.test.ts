@@ -2,30 +2,18 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { scriptHashes } from '../../../activities/shell/scripts.ts';
 import type { Difference } from '../../../domain/cluster/host/differences.ts';
-import { known, valueOf } from '../../../domain/cluster/reading.ts';
-import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
+import { known, unknown, valueOf } from '../../../domain/cluster/reading.ts';
 import { findRemainingFault } from '../../../domain/diagnosis/repairs/remaining-fault.ts';
 import { diffLines } from '../../../domain/pages/plan-text.ts';
 import type { DifferenceChoices } from '../../../domain/run/choices/difference.ts';
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { configurationRollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
+import { altered, type Break, causeOf, withDifferences } from '../../support/faults/blame.ts';
 import { difference } from '../../support/faults/differences.ts';
-import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
+import { diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
 import { observedAt } from '../../support/observations.ts';
 
-type Break = (on: BreakableMaster) => unknown;
-
 const api = 'kube-apiserver';
-
-const altered = (id: string, fields: Partial<Difference> = {}) =>
-  difference(id, { change: 'changed', expected: [`- --${id}=2`], ...fields });
-
-const withDifferences =
-  (fault: Break, ...items: Difference[]): Break =>
-  (on) => {
-    fault(on);
-    on.master.differences = known({ items }, 'read-settings.sh');
-  };
 
 const apiExits =
   (error: string): Break =>
@@ -36,19 +24,6 @@ const reset: Break = (on) => {
   on.stop('kubelet', 'disabled');
   Object.assign(on.config, { manifests: [], hasState: false });
 };
-
-function causeOf(fault: Break, ...items: Difference[]) {
-  const causes = diagnoseOutage(withDifferences(fault, ...items)).filter(
-    (one) => isCause(one) && one.severity !== 'info',
-  );
-  assert.equal(causes.length, 1);
-  const [cause] = causes;
-  return {
-    ...cause!,
-    blamed: cause!.differences?.blamed.map(({ id }) => id).join(),
-    isCertain: cause!.differences?.isCertain,
-  };
-}
 
 function decide(choices: DifferenceChoices | undefined, fault: Break, ...items: Difference[]) {
   const { observation } = observeOutage(withDifferences(fault, ...items));
@@ -112,6 +87,12 @@ describe('the cause is', () => {
       undefined,
     ],
     [
+      "not the API server's defect if etcd fails",
+      etcdExits,
+      [altered('other', { defect: 'is bad' })],
+      undefined,
+    ],
+    [
       'not a guess about the kubelet while it runs pods',
       apiExits('boom'),
       [altered('kubelets', { readBy: ['kubelet'] })],
@@ -158,6 +139,31 @@ it('a misconfigured etcd is reverted instead of restored', () => {
   );
   assert.equal(isCertain, false);
   assert.match(sentence, /"--name=1".*kubeadm.*"--name=2".*No error/);
+});
+
+const leaderless: Break = (on) => {
+  on.master.etcd = on.master.apiServer = known({ healthy: false, detail: 'no leader' }, '');
+};
+const isSilent: Break = (on) => {
+  etcdExits(on);
+  const failure = unknown('timed out', '', 'NodeUnreachable', { reason: 'NoResponse' });
+  Object.assign(on.master, { kubelet: failure, host: failure, programs: failure });
+};
+const blamedWith = (first: Break, others: Break) =>
+  diagnoseOutage(withDifferences(first, altered('name', { readBy: ['etcd'] })), others, others).flatMap(
+    ({ differences }) => differences?.blamed.map(({ id }) => id) ?? [],
+  );
+
+describe('a quorum loss is not blamed on an edit of the remaining master', () => {
+  it('if the other masters do not respond', () => assert.deepEqual(blamedWith(leaderless, isSilent), []));
+
+  it('if etcd has exited on the other masters', () =>
+    assert.deepEqual(blamedWith(leaderless, etcdExits), []));
+
+  it('unless its own etcd has exited too', () => assert.deepEqual(blamedWith(etcdExits, isSilent), ['name']));
+
+  it('unless the other members are running', () =>
+    assert.deepEqual(blamedWith(leaderless, leaderless), ['name']));
 });
 
 const runtimeFails: Break = (on) =>
@@ -263,31 +269,6 @@ it('a component that is down during kubeadm upgrade gets the advice to wait', ()
   assert.deepEqual([/Wait for kubeadm/.test(fix!), 'runbook' in remedy], [true, false]);
 });
 
-const moved: Break = (on) => {
-  on.config.addresses = ['10.0.0.21'];
-  on.config.interfaces = [{ name: 'eth0', address: '10.0.0.21', prefixLength: 24 }];
-  on.exit('etcd', 'listen tcp 10.78.0.11:2380: bind: cannot assign requested address');
-};
-
-it('a master that has moved is not blamed for the settings that still name its old address', () => {
-  const nodeIp = difference('node-ip', {
-    readBy: ['kubelet'],
-    reference: 'defaults',
-    found: ['--node-ip=10.78.0.11'],
-  });
-  const { remedy, blamed } = causeOf(moved, nodeIp);
-  assert.deepEqual([remedy, blamed], [{ runbook: 'AddressChange', target: 'master-0' }, undefined]);
-});
-
-it('a move that was begun by hand is not reverted to the address that the master no longer has', () => {
-  const edit = altered('advertise-address', {
-    history: 'new',
-    found: ['- --advertise-address=10.0.0.21'],
-    expected: ['- --advertise-address=10.78.0.11'],
-  });
-  assert.equal(causeOf(moved, edit).blamed, undefined);
-});
-
 it('no missing file is blamed on a master that was reset', () => {
   const path = '/var/lib/kubelet/config.yaml';
   const missing = difference('config', {
@@ -298,28 +279,4 @@ it('no missing file is blamed on a master that was reset', () => {
   });
   const { code, blamed } = causeOf(reset, missing);
   assert.deepEqual([code, blamed], ['MasterReset', undefined]);
-});
-
-describe("an address in etcd's manifest that the master does not have", () => {
-  const inEtcd = altered('listen-peer-urls', {
-    readBy: ['etcd'],
-    reference: 'another master',
-    found: ['- --listen-peer-urls=https://10.78.0.11:2380'],
-    expected: ['- --listen-peer-urls=https://10.0.0.21:2380'],
-    defect: 'names an address that the machine does not have',
-  });
-
-  it('is a typing error if no other file has it', () => {
-    assert.equal(causeOf(moved, inEtcd).blamed, inEtcd.id);
-  });
-
-  it("is the former address if the API server's manifest has it too", () => {
-    const inApiServer = altered('advertise-address', {
-      reference: 'another master',
-      found: ['- --advertise-address=10.78.0.11'],
-      expected: ['- --advertise-address=10.0.0.21'],
-    });
-    const { remedy, blamed } = causeOf(moved, inEtcd, inApiServer);
-    assert.deepEqual([remedy, blamed], [{ runbook: 'AddressChange', target: 'master-0' }, undefined]);
-  });
 });
