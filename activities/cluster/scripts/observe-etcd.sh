@@ -220,13 +220,24 @@ cpr::report certificates "$(
 )"
 
 # The cause of a crash is at the end of the log. Reads two etcd containers, because the newest may have just started.
+# Fails if a log could not be read.
+# Arguments: CONTAINER_LIST
 print_log_tails() {
-    local id
-    awk -F'\t' '($1 == "etcd" && ++etcd <= 2) || ($1 == "etcd-ensure-env-vars" && !init++) { print $3 }' \
-        "$WORK_DIR/containers" |
-        while read -r id; do
-            container::crictl 5 logs --tail 100 "$id" 2>&1 || :
-        done
+    local id code=0
+    while read -r id; do
+        container::crictl 5 logs --tail 100 "$id" 2>&1 || code=1
+    done < <(awk -F'\t' '($1 == "etcd" && ++etcd <= 2) || ($1 == "etcd-ensure-env-vars" && !init++) { print $3 }' "$1")
+    return $code
+}
+
+# When a container crashes again, the kubelet removes its predecessor, which may be the only one that was listed.
+print_current_logs() {
+    if ! print_log_tails "$WORK_DIR/containers" >"$WORK_DIR/log" &&
+        etcd::list_containers "$NODE" >"$WORK_DIR/relisted" 2>/dev/null &&
+        [ "$(<"$WORK_DIR/containers")" != "$(<"$WORK_DIR/relisted")" ]; then
+        print_log_tails "$WORK_DIR/relisted" >>"$WORK_DIR/log" || :
+    fi
+    cat "$WORK_DIR/log"
 }
 
 # At startup, a member compares its data with its peers' and exits on a mismatch. Its own data is the corrupt copy only
@@ -276,7 +287,7 @@ count_log_patterns() {
 }
 
 if [ -s "$WORK_DIR/containers" ]; then
-    cpr::report log "$(print_log_tails | count_log_patterns)"
+    cpr::report log "$(print_current_logs | count_log_patterns)"
 else
     cpr::report log ''
 fi
