@@ -6,10 +6,10 @@ import { redactAgainst, redactSetting } from '../changes/redact-setting.ts';
 import { riskOf } from './consequences.ts';
 import { defectiveEdits, defectsIn } from './defects.ts';
 import { applyEdits, type Edit, editsBetween, indentOf, keyOf } from './edits.ts';
+import { inCommonFormat, withoutRestyling } from './formatting.ts';
 import {
   containerdConfig,
   type FileReference,
-  inCommonFormat,
   kubeletConfig,
   referenceFor,
   type Sources,
@@ -145,11 +145,6 @@ function copyOf(path: string, { settings }: Sources): TrackedFile | undefined {
  */
 const joinFlag = /^\s*- --initial-cluster(=[\w.-]+=https?:|-state=existing$)/;
 
-/** In systemd's files, such text is part of the value. */
-function addsYamlComment({ found, expected }: Edit, { path }: TrackedFile): boolean {
-  return /\.ya?ml$/.test(path) && found.join('\n').replace(/ +#.*/, '') === expected.join('\n');
-}
-
 function compareLines(
   file: TrackedFile,
   text: string,
@@ -157,9 +152,8 @@ function compareLines(
   sources: Sources,
 ): Comparison[] {
   const [base, wanted] = inCommonFormat(text, reference.text);
-  const edits = editsBetween(base, wanted).filter(
-    (edit) => !joinFlag.test(edit.found[0] ?? '') && !addsYamlComment(edit, file),
-  );
+  const changes = editsBetween(base, wanted).filter(({ found: [line = ''] }) => !joinFlag.test(line));
+  const edits = /\.ya?ml$/.test(file.path) ? withoutRestyling(changes, base) : changes;
   const other = sources.onOtherMaster(file);
   const shared = new Set((other === undefined ? [] : editsBetween(other, wanted)).map(identityOf));
   const historyOfEdit = (edit: Edit) =>

@@ -1,15 +1,13 @@
 import { posix } from 'node:path';
-import { parse } from 'yaml';
 import type { Reference } from '../../../../domain/cluster/host/differences.ts';
 import { type Component, isComponent, type Program } from '../../../../domain/cluster/host/programs.ts';
 import type { NodeFile } from '../changes/report.ts';
-import { editsBetween } from './edits.ts';
 import type { KubeadmConfig } from './kubeadm-config.ts';
 import { nearestValidPolicy } from './nearest-policy.ts';
 import { packagedUnit, withContainerdDefaults, withLocalSandboxImage } from './packaged-files.ts';
 import { isAuditPolicy, manifestOf, type Settings, type TrackedFile } from './settings.ts';
 import { lastWorkingPod, type WorkingPod } from './stored-objects.ts';
-import { asUpgraded, inKubeadmFormat, withLostSettings } from './working-pod.ts';
+import { asUpgraded, withLostSettings } from './working-pod.ts';
 
 /** Everything that a master's files are compared with. */
 export interface Sources {
@@ -141,22 +139,4 @@ export function filesToCompare({ settings, config }: Sources): TrackedFile[] {
       !(isKubespray && kubeletFiles.has(file.path)) &&
       (file.sha256 !== 'missing' || isNeeded(file)),
   );
-}
-
-/** More changed lines than this suggest that a tool has reformatted the file. */
-const MANY_EDITS = 12;
-
-/** Returns both texts in kubeadm's format, if that leaves far fewer differences. */
-export function inCommonFormat(current: string, reference: string): [current: string, reference: string] {
-  const count = editsBetween(current, reference).length;
-  if (count <= MANY_EDITS) return [current, reference];
-  try {
-    const [own = '', wanted = ''] = [current, reference].map((text) =>
-      inKubeadmFormat(parse(text, { version: '1.1', logLevel: 'error' })),
-    );
-    if (editsBetween(own, wanted).length < count / 2) return [own, wanted];
-  } catch {
-    // The file is not YAML, or is damaged.
-  }
-  return [current, reference];
 }

@@ -130,6 +130,27 @@ it("one of a variable's flags is reverted without the others", async () => {
   assert.equal(reverted(wrong), 'KUBELET_EXTRA_ARGS="--node-labels=a=b "\n');
 });
 
+describe('a mistake is the only difference in a file with', () => {
+  const styles: [string, string, [string | RegExp, string]][] = [
+    ['a quoted flag', api, [/--allow-privileged=true/, '"$&"']],
+    ['a comment after a flag', api, [/--allow-privileged=true/, '$& # for the network plugin']],
+    ['a document separator', api, [/^/, '---\n']],
+    ['swapped keys', api, [/- (mountPath: .*)\n( +)(name: .*)/, '- $3\n$2$1']],
+    ['a list in flow style', config, [/^clusterDNS:\n- (.*)/m, 'clusterDNS: [$1]']],
+  ];
+  for (const [name, path, style] of styles)
+    it(name, async () => {
+      const { items, reverted, original } = await afterEdit(path, style, [/(healthzP|secure-p)ort/, '$1rot']);
+      assert.equal(items.length, 1);
+      assert.equal(reverted(...items), original.replace(...style));
+    });
+});
+
+it('a tab that only Kubernetes rejects is a difference', async () => {
+  const { items } = await afterEdit(api, ['- --allow-privileged', '-\t--allow-privileged']);
+  assert.notEqual(items.length, 0);
+});
+
 it('a manifest that a tool has reformatted differs only in its settings', async () => {
   const pod = parse(healthyFiles.get(etcd)!.replace('--snapshot-count', '--snapshot-cont'));
   const { items } = await compareWith({ [etcd]: JSON.stringify(pod, null, 2) });
