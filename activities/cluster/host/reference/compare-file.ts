@@ -108,7 +108,7 @@ function lostFile(file: TrackedFile, reference: FileReference | undefined, sourc
     ...(origin === 'defaults' && {
       consequence: "the cluster's own settings are unknown, and would be lost",
     }),
-    ...riskOf({ file, edit, setting: '', current: '', reverted: text }, sources),
+    ...riskOf({ file, edit, origin, setting: '', current: '', reverted: text }, sources),
   });
   return [{ difference, instruction: writing(text) }];
 }
@@ -179,7 +179,18 @@ function compareLines(
       ...(history && { history }),
       ...(symptoms.length > 0 && { symptoms }),
       correction: base === text ? onlyThis : "the file is also rewritten in kubeadm's format",
-      ...riskOf({ file, edit, setting, isNew, current: base, reverted: applyEdits(base, [edit]) }, sources),
+      ...riskOf(
+        {
+          file,
+          edit,
+          origin: reference.origin,
+          setting,
+          isNew,
+          current: base,
+          reverted: applyEdits(base, [edit]),
+        },
+        sources,
+      ),
     });
     return {
       difference: Object.assign(difference, shownLines(edit, reference, sources)),

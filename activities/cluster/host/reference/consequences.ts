@@ -1,4 +1,4 @@
-import type { Difference } from '../../../../domain/cluster/host/differences.ts';
+import type { Difference, Reference } from '../../../../domain/cluster/host/differences.ts';
 import { isComponent } from '../../../../domain/cluster/host/programs.ts';
 import { hostPathOf, settingsOf } from '../changes/manifest-settings.ts';
 import { isNewer, isSameImage } from '../changes/rollback-blocker.ts';
@@ -15,6 +15,7 @@ export interface Reversal {
   file: TrackedFile;
   edit: Edit;
   setting: string;
+  origin: Reference;
   /** The program last worked without the edit. */
   isNew?: boolean;
   /** The file before and after. */
@@ -24,6 +25,7 @@ export interface Reversal {
 
 export function riskOf(reversal: Reversal, sources: Sources): Risk {
   return (
+    emptyClusterRisk(reversal, sources) ??
     dataRisk(reversal, sources) ??
     imageRisk(reversal, sources) ??
     securityRisk(reversal, sources) ??
@@ -52,6 +54,18 @@ function protectsNothingMore(edit: Edit, missing: Set<string>): boolean {
   const value = found.replace(/^[^=:]*[=:]\s*/, '');
   const isKept = value.split(',').every((item) => expected.split(/[=,\s]/).includes(item));
   return isKept || isTypo(found, expected) || missing.has(value);
+}
+
+/** The kubelets delete their pods when they find an API without any. */
+function emptyClusterRisk({ file, origin, reverted }: Reversal, { settings }: Sources): Risk | undefined {
+  const isEtcd = file.role === 'manifest' && file.readBy.includes('etcd');
+  // A record is a reference only if its own data directory has data.
+  if (!isEtcd || origin === 'record' || settings.etcdData.length > 0) return undefined;
+  if (settingsOf('etcd', reverted).flags.get('initial-cluster-state') === 'existing') return undefined;
+  return {
+    consequence: 'no etcd data was found on this master, so etcd could start a new, empty cluster',
+    advice: "If etcd's disk is only unmounted, mount it. If the data is lost, restore a backup.",
+  };
 }
 
 function dataRisk({ file, current, reverted }: Reversal, { settings }: Sources): Risk | undefined {

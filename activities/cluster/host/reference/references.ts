@@ -118,10 +118,12 @@ export function filesToCompare({ settings, config }: Sources): TrackedFile[] {
   const existing = files.filter(({ sha256 }) => sha256 !== 'missing');
   const hasFile = (name: string) => existing.some(({ path }) => posix.basename(path) === name);
   const isKubespray = hasFile('kubelet.env');
+  // A member that was stopped on purpose may have no data, or older data, and must not simply be started again.
+  const shouldRunEtcd = config?.hasLocalEtcd && !settings.isEtcdStopped;
   const isNeeded = ({ path, role, readBy: [program] }: TrackedFile) => {
     const name = posix.basename(path);
     if (role === 'manifest')
-      return manifestOf(settings, program!)?.path === path && (program !== 'etcd' || config?.hasLocalEtcd);
+      return manifestOf(settings, program!)?.path === path && (program !== 'etcd' || shouldRunEtcd);
     if (role === 'environment') return name === 'kubeadm-flags.env';
     return role !== 'unit' || isUnitNeeded(path, program);
   };

@@ -32,6 +32,8 @@ export interface Settings {
   externalEtcd: string[];
   /** Whether one of these servers is a systemd unit on this master. */
   hasEtcdUnit: boolean;
+  /** A recovery, or a person who followed cpr's advice, has set etcd's manifest aside. */
+  isEtcdStopped: boolean;
   /** Undefined if the runtime did not list them. */
   images: string[] | undefined;
   runtime: { name: string; endpoint: string; defaults: string };
@@ -82,6 +84,7 @@ export function parseSettings(values: Values): Settings {
     etcdData: linesOf(textOf('etcdData')).map((path) => posix.resolve('/', path)),
     externalEtcd: textOf('externalEtcd').split(',').filter(Boolean),
     hasEtcdUnit: textOf('hasEtcdUnit') === 'yes',
+    isEtcdStopped: values['changes.etcdStopped'] !== undefined,
     images: parseImages(values['images']),
     runtime: {
       name: requireValue(values, 'runtimeName'),

@@ -55,6 +55,9 @@ comparison::collect() {
     elif [[ -n $RECORD_NAME || ${#CHANGED_ORIGINALS[@]} != 0 ]]; then
         comparison::report_usage
     fi
+    if [ -e "$LAST_ETCD_MANIFEST" ]; then
+        cpr::report changes.etcdStopped yes
+    fi
     cpr::report changes.generation "$RECORD_NAME"
     cpr::report changes.copies "$RECORD_DIR/files"
     cpr::report changes.damage "$RECORD_DAMAGE"
@@ -193,9 +196,6 @@ comparison::report_usage() {
         directories+=${ETCD_DATA_DIR#"$ROOT"}
     fi
     cpr::report changes.etcdData "$directories"
-    if [ -e "$LAST_ETCD_MANIFEST" ]; then
-        cpr::report changes.etcdStopped yes
-    fi
     if [[ -z $LAYOUT_ERROR && ${CHANGED_ORIGINALS[*]} == *"${API_MANIFEST#"$ROOT"}"* ]] &&
         grep -qs encryption-provider-config "$API_MANIFEST"; then
         timeout 2 grep -qF k8s:enc: "$ETCD_DATA_DIR/member/snap/db" "$ETCD_WAL_DIR"/*.wal || code=$?

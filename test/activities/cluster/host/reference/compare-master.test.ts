@@ -257,6 +257,24 @@ it("without kubeadm's stored configuration, a lost manifest is not written from 
   assert.match(items.find(({ path }) => path === api)!.consequence!, /own settings are unknown/);
 });
 
+const missingEtcdManifest = async (values: Record<string, string>) =>
+  (await compareWith({ [etcd]: undefined }, undefined, values)).items.find(({ path }) => path === etcd);
+
+describe("etcd's missing manifest", () => {
+  it('is written again if the data is there', async () => {
+    const { correction, consequence } = (await missingEtcdManifest({}))!;
+    assert.deepEqual([typeof correction, consequence], ['string', undefined]);
+  });
+
+  it('needs a choice if the data is gone', async () => {
+    assert.match((await missingEtcdManifest({ etcdData: '' }))!.consequence!, /empty cluster/);
+  });
+
+  it('is no difference if it was set aside to keep etcd stopped', async () => {
+    assert.equal(await missingEtcdManifest({ 'changes.etcdStopped': 'yes' }), undefined);
+  });
+});
+
 describe("if etcd's manifest is missing and the API server uses other addresses", () => {
   const externalEtcd = 'https://192.0.2.1:2379,https://192.0.2.2:2379';
   const nothingStored = { kubeadmConfig: '', etcdData: '' };
