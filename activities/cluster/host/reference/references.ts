@@ -37,7 +37,7 @@ export const containerdConfig = '/etc/containerd/config.toml';
 /** The most trusted reference for a file that is not secret. */
 export function referenceFor(file: TrackedFile, sources: Sources): FileReference | undefined {
   const { settings, onOtherMaster } = sources;
-  return (
+  const reference =
     from('record', recordedText(file, settings)) ??
     fromKubeadm(file, sources) ??
     // A master's network configuration has its own subnet.
@@ -47,9 +47,15 @@ export function referenceFor(file: TrackedFile, sources: Sources): FileReference
       'nearest valid file',
       isAuditPolicy(file, settings) ? nearestValidPolicy(file.text ?? '') : undefined,
     ) ??
-    from('defaults', defaultText(file, settings))
-  );
+    from('defaults', defaultText(file, settings));
+  return reference && { ...reference, text: reference.text.replaceAll(forcesNewCluster, '') };
 }
+
+/**
+ * The last working pod or another master may have this flag from a manual restore. A member that starts with it leaves
+ * its cluster, so no repair may add it.
+ */
+const forcesNewCluster = /^ *- ["']?--?force-new-cluster\b.*\n/gm;
 
 function from(origin: Reference, text: string | undefined): FileReference | undefined {
   return text === undefined ? undefined : { origin, text };

@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { addFlag, compareWith, healthyFiles } from './recorded-master.ts';
 
 const api = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+const etcd = '/etc/kubernetes/manifests/etcd.yaml';
 
 const withPod = async (text: string | undefined, words: string[], olderImage?: string) => {
   const command = [...parse(healthyFiles.get(api)!).spec.containers[0].command, ...words];
@@ -64,6 +65,21 @@ describe('the last working pod', () => {
         ['spec.volumes.name', 'added', 'deliberate'],
       ],
     );
+  });
+
+  it('does not pass on the flag that forces a new etcd cluster', async () => {
+    const { command, image } = parse(healthyFiles.get(etcd)!).spec.containers[0];
+    const pod = [
+      `object /registry/pods/kube-system/etcd-master-0 0\ncontainer etcd\nimage ${image}`,
+      ...[...command, '--force-new-cluster', '--log-level=warn'].map((word) => `word ${word}`),
+      'condition ContainersReady\nstatus True\n',
+    ].join('\n');
+    for (const text of [healthyFiles.get(etcd), undefined]) {
+      const { items, reverted } = await compareWith({ [etcd]: text }, (objects) => objects + pod);
+      const written = reverted(...items.filter(({ path }) => path === etcd));
+      assert.match(written, /--log-level=warn/);
+      assert.doesNotMatch(written, /force-new-cluster/);
+    }
   });
 
   it('gives a lost manifest the encryption that was added by hand', async () => {
