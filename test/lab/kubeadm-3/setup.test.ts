@@ -98,7 +98,7 @@ describe('the installed cpr on a kubeadm cluster', () => {
     assert.equal(code, 0, stdout + stderr);
     assert.doesNotMatch(stdout + stderr, openShiftTerms);
     assert.doesNotMatch(stderr, /skip /);
-    assert.match(stdout, /--user NAME/);
+    assert.match(stdout, /--user\s+NAME/);
     assert.match(await readFile(inventory, 'utf8'), /^ {4}platform: kubeadm$/m);
     assert.doesNotMatch(await permissions(), /openshift|secrets/);
     assert.match((await setup()).stdout, /no changes needed/);
