@@ -28,10 +28,24 @@ export function riskOf(reversal: Reversal, sources: Sources): Risk {
     emptyClusterRisk(reversal, sources) ??
     dataRisk(reversal, sources) ??
     imageRisk(reversal, sources) ??
+    encryptionKeyRisk(reversal, sources) ??
     securityRisk(reversal, sources) ??
     proxyRisk(reversal) ??
     {}
   );
+}
+
+/** A key is often rotated with a file of a similar name, which must not be taken for a misspelling. */
+function encryptionKeyRisk({ file, current, reverted }: Reversal, { missing }: Sources): Risk | undefined {
+  if (file.role !== 'manifest' || !file.readBy.includes('kube-apiserver')) return undefined;
+  const [used, restored] = [current, reverted].map((text) =>
+    hostPathOf(settingsOf('kube-apiserver', text), 'encryption-provider-config'),
+  );
+  if (!used || !restored || used === restored || missing.has(used)) return undefined;
+  return {
+    consequence: `data that was encrypted with the keys in ${used} could become unreadable`,
+    advice: `To keep those keys, correct ${used} instead.`,
+  };
 }
 
 function securityRisk({ edit, setting, isNew }: Reversal, { missing }: Sources): Risk | undefined {

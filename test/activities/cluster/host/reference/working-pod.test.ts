@@ -67,6 +67,17 @@ describe('the last working pod', () => {
     );
   });
 
+  it('needs a choice to replace an encryption configuration that exists, however similar its name is', async () => {
+    const flag = '--encryption-provider-config';
+    const consequenceWith = async (name: string) => {
+      const text = healthyFiles.get(api)!.replace(...addFlag(`${flag}=/etc/kubernetes/pki/${name}`));
+      const { items } = await withPod(text, [`${flag}=/etc/kubernetes/pki/ca.key`]);
+      return items.find(({ setting }) => setting === flag)!.consequence;
+    };
+    assert.match((await consequenceWith('sa.key')) ?? '', /encrypted/);
+    assert.equal(await consequenceWith('xa.key'), undefined);
+  });
+
   it('does not pass on the flag that forces a new etcd cluster', async () => {
     const { command, image } = parse(healthyFiles.get(etcd)!).spec.containers[0];
     const pod = [
