@@ -1,4 +1,4 @@
-import { type Difference, referenceNames } from '../../../domain/cluster/host/differences.ts';
+import { type Difference, referenceNames, unnamedSetting } from '../../../domain/cluster/host/differences.ts';
 import { describeDifference, diffOf } from '../../../domain/diagnosis/differences/describe.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { joinNonEmpty, labeled, plural } from '../../render/text.ts';
@@ -38,7 +38,11 @@ function renderOthers(others: Difference[], view: View): string {
       labeled('Unrelated', `${count}.`, view.style),
       ...others.map((one) => renderDifference('', one, view)),
     ]);
-  const names = others.slice(0, SHORT_LIST).map(({ setting, path }) => setting ?? path);
-  const ending = others.length > SHORT_LIST ? ', …' : '.';
-  return labeled('Unrelated', `${count}: ${names.join(', ')}${ending}`, view.style);
+  const names = [...new Set(others.map(nameOf))];
+  const ending = names.length > SHORT_LIST ? ', …' : '.';
+  return labeled('Unrelated', `${count}: ${names.slice(0, SHORT_LIST).join(', ')}${ending}`, view.style);
+}
+
+function nameOf({ setting = unnamedSetting, path }: Difference): string {
+  return setting === unnamedSetting ? path : setting;
 }

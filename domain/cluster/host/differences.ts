@@ -80,6 +80,9 @@ export interface Blame {
 /** The usual value of `correction`: only the differing setting is reverted. */
 export const onlyThis = 'only this is changed';
 
+/** The `setting` of a line that has no key or flag. */
+export const unnamedSetting = 'a line';
+
 export const referenceNames: Record<Reference, string> = {
   record: 'the last known good file',
   installer: "kubeadm's configuration",

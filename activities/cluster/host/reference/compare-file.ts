@@ -1,5 +1,10 @@
 import { hash } from 'node:crypto';
-import { type Difference, onlyThis, referenceNames } from '../../../../domain/cluster/host/differences.ts';
+import {
+  type Difference,
+  onlyThis,
+  referenceNames,
+  unnamedSetting,
+} from '../../../../domain/cluster/host/differences.ts';
 import { components } from '../../../../domain/cluster/host/programs.ts';
 import { redact } from '../../../common/redact.ts';
 import { redactAgainst, redactSetting } from '../changes/redact-setting.ts';
@@ -252,7 +257,7 @@ function changeOf({ found, expected }: Edit, setting: string): Difference['chang
 function settingOf({ start, found, expected }: Edit, text: string): string {
   const line = expected[0] ?? found[0]!;
   const key = /Environment="?(\w+)=/.exec(line)?.[1] ?? keyOf(line);
-  if (!/^[\w./-]{1,80}$/.test(key)) return 'a line';
+  if (!/^[\w./-]{1,80}$/.test(key)) return unnamedSetting;
   if (key.startsWith('-') || !line.includes(`${key}:`)) return key;
   const path = [key];
   let indent = indentOf(line.replace('- ', '  '));
