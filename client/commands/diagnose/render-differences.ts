@@ -9,7 +9,7 @@ import { paintDiff } from './render-changes.ts';
 const SHORT_LIST = 3;
 
 /** The differences that explain the finding, with their lines. The others are only named, unless `wide` is set. */
-export function renderDifferences({ differences }: Finding, view: View): string {
+export function renderDifferences({ differences }: Pick<Finding, 'differences'>, view: View): string {
   if (!differences) return '';
   const { blamed, others } = differences;
   const shown = view.wide ? blamed : blamed.slice(0, SHORT_LIST);
