@@ -17,10 +17,10 @@ import {
   type Values,
 } from '../../../connections/node/script-values.ts';
 import { compareFiles } from './compare-files.ts';
-import { hostPathOf, settingsOf } from './manifest-settings.ts';
+import { signingKeysOf } from './manifest-hazards.ts';
+import { settingsOf } from './manifest-settings.ts';
 import { parsePackages } from './packages.ts';
 import { type Entry, type Listing, type NodeFile, parseBackups, parseFiles, parseListing } from './report.ts';
-import { signingFlag } from './rollback-blocker.ts';
 
 /** How far back to look for edited files. An edit often takes effect only at a restart, which may be weeks later. */
 const RECENT_MS = 60 * 86_400_000;
@@ -76,11 +76,7 @@ function changesIn(values: Values, files: Map<string, NodeFile>): HostChanges {
       etcdData: linesOf(values['changes.etcdData'] ?? '').map((path) => posix.resolve('/', path)),
       isEtcdStopped: values['changes.etcdStopped'] !== undefined,
       isUnencrypted: values['changes.unencrypted'] !== undefined,
-      signingKeys: [...pods, ...recordedPods].flatMap(({ settings }) =>
-        [...settings.flags.keys()]
-          .filter((flag) => signingFlag.test(flag))
-          .flatMap((flag) => hostPathOf(settings, flag) ?? []),
-      ),
+      signingKeys: [...pods, ...recordedPods].flatMap(({ settings }) => signingKeysOf(settings)),
     },
   });
   return {

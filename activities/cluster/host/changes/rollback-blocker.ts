@@ -1,11 +1,19 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { posix } from 'node:path';
 import { canonicalHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { FileRole, MachineFacts } from '../../../../domain/cluster/host/changes.ts';
 import { type Component, isComponent, type Program } from '../../../../domain/cluster/host/programs.ts';
 import { certificateBlocks, certificatesIn } from '../../../../lib/pem.ts';
 import { keepsEveryKey } from './encryption-keys.ts';
+import {
+  changesFlag,
+  encryptionChange,
+  encryptionFlag,
+  isNewer,
+  isSameImage,
+  movesWal,
+  rotatedSigningFlag,
+} from './manifest-hazards.ts';
 import { hostPathOf, type ManifestSettings, settingsOf } from './manifest-settings.ts';
 import type { NodeFile } from './report.ts';
 
@@ -96,21 +104,6 @@ function imageBlocker(
   return other && `${risk}: ${other} is on the node and may have run`;
 }
 
-/** The runtime lists full names, and a digest without its tag. */
-export function isSameImage(listed: string, written: string): boolean {
-  const [, digest] = written.split('@');
-  return digest
-    ? listed.endsWith(digest)
-    : [written, `${written}:latest`].some((name) => `/${listed}`.endsWith(`/${name}`));
-}
-
-export function isNewer(image: string, than: string): boolean {
-  const [one, other] = [image, than].map((name) => /^([^:@]+):v?(\d[^@]*)/.exec(posix.basename(name)));
-  return (
-    !!one && !!other && one[1] === other[1] && one[2]!.localeCompare(other[2]!, 'en', { numeric: true }) > 0
-  );
-}
-
 function addressBlocker({ current, restored, before }: Rollback, { facts }: NodeState): string | undefined {
   const returning = addressesIn(contentOf(restored)).difference(addressesIn(contentOf(current)));
   const ownFlags = contentOf(restored).match(/--(node-ip|[\w-]*(advertise|listen|bind)[\w-]*)[= ]\S+/g) ?? [];
@@ -148,13 +141,9 @@ const membershipFlags = [
 function membershipBlocker(now: ManifestSettings, then: ManifestSettings): string | undefined {
   if ((then.flags.get('force-new-cluster') ?? 'false') !== 'false')
     return 'it would start etcd with --force-new-cluster';
-  const differs = (flag: string) =>
-    (now.flags.has(flag) || !now.isPartial) && now.flags.get(flag) !== then.flags.get(flag);
-  const changed = membershipFlags.find(differs);
+  const changed = membershipFlags.find((flag) => changesFlag(now, then, flag));
   if (changed) return `it would restore old etcd membership (--${changed})`;
-  return differs('wal-dir') || (!now.isPartial && hostPathOf(now, 'wal-dir') !== hostPathOf(then, 'wal-dir'))
-    ? "it would change the location of etcd's WAL"
-    : undefined;
+  return movesWal(now, then) ? "it would change the location of etcd's WAL" : undefined;
 }
 
 function dataBlocker(then: ManifestSettings, { etcdData, isEtcdStopped }: NodeState): string | undefined {
@@ -174,34 +163,24 @@ function encryptionFlagBlocker(
   then: ManifestSettings,
   node: NodeState,
 ): string | undefined {
-  const flag = 'encryption-provider-config';
-  const [used, restored] = [
-    hostPathOf(now.isPartial ? { ...now, mounts: then.mounts } : now, flag),
-    hostPathOf(then, flag),
-  ];
-  if (!used || used === restored) return undefined;
+  const change = encryptionChange(now, then);
+  if (!change) return undefined;
+  const { used, restored } = change;
   if (!restored)
-    return node.isUnencrypted ? undefined : `it would remove --${flag}, and data may already be encrypted`;
+    return node.isUnencrypted
+      ? undefined
+      : `it would remove --${encryptionFlag}, and data may already be encrypted`;
   return keepsEveryKey(node.files.get(used)?.masked, node.files.get(restored)?.masked)
     ? undefined
     : removesKey;
 }
 
-/** The flags that name a service account key or a CA's key. */
-export const signingFlag = /^(service-account|cluster-signing)-.*key-file$/;
-
-/** A key can also be rotated by naming another file. */
 function signingFlagBlocker(
   now: ManifestSettings,
   then: ManifestSettings,
   { files }: NodeState,
 ): string | undefined {
-  const rotated = [...now.flags.keys()].find(
-    (flag) =>
-      signingFlag.test(flag) &&
-      now.flags.get(flag) !== then.flags.get(flag) &&
-      files.get(hostPathOf(now, flag) ?? '')?.sha256 !== 'missing',
-  );
+  const rotated = rotatedSigningFlag(now, then, (path) => files.get(path)?.sha256 === 'missing');
   return rotated && `it could undo the rotation of a signing key (--${rotated})`;
 }
 

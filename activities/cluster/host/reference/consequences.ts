@@ -1,7 +1,14 @@
 import type { Difference, Reference } from '../../../../domain/cluster/host/differences.ts';
-import { isComponent } from '../../../../domain/cluster/host/programs.ts';
-import { hostPathOf, settingsOf } from '../changes/manifest-settings.ts';
-import { isNewer, isSameImage } from '../changes/rollback-blocker.ts';
+import { type Component, isComponent } from '../../../../domain/cluster/host/programs.ts';
+import {
+  encryptionChange,
+  isNewer,
+  isSameImage,
+  movesWal,
+  rotatedSigningFlag,
+  signingKeysOf,
+} from '../changes/manifest-hazards.ts';
+import { hostPathOf, type ManifestSettings, settingsOf } from '../changes/manifest-settings.ts';
 import { type Edit, isTypo, keyOf } from './edits.ts';
 import { purposeOf } from './protected-settings.ts';
 import type { Sources } from './references.ts';
@@ -23,28 +30,50 @@ export interface Reversal {
   reverted: string;
 }
 
+/** A reversal in the manifest of a component. */
+interface ManifestReversal extends Reversal {
+  component: Component;
+  now: ManifestSettings;
+  next: ManifestSettings;
+}
+
 export function riskOf(reversal: Reversal, sources: Sources): Risk {
-  return (
-    emptyClusterRisk(reversal, sources) ??
-    dataRisk(reversal, sources) ??
-    imageRisk(reversal, sources) ??
-    encryptionKeyRisk(reversal, sources) ??
-    securityRisk(reversal, sources) ??
-    proxyRisk(reversal) ??
-    {}
-  );
+  return manifestRisk(reversal, sources) ?? securityRisk(reversal, sources) ?? proxyRisk(reversal) ?? {};
+}
+
+function manifestRisk(reversal: Reversal, sources: Sources): Risk | undefined {
+  const { file, current, reverted } = reversal;
+  const component = file.role === 'manifest' ? file.readBy.find(isComponent) : undefined;
+  if (!component) return undefined;
+  const change = {
+    ...reversal,
+    component,
+    now: settingsOf(component, current),
+    next: settingsOf(component, reverted),
+  };
+  if (component === 'etcd')
+    return emptyClusterRisk(change, sources) ?? dataRisk(change, sources) ?? imageRisk(change, sources);
+  return imageRisk(change, sources) ?? encryptionKeyRisk(change, sources) ?? signingKeyRisk(change, sources);
 }
 
 /** A key is often rotated with a file of a similar name, which must not be taken for a misspelling. */
-function encryptionKeyRisk({ file, current, reverted }: Reversal, { missing }: Sources): Risk | undefined {
-  if (file.role !== 'manifest' || !file.readBy.includes('kube-apiserver')) return undefined;
-  const [used, restored] = [current, reverted].map((text) =>
-    hostPathOf(settingsOf('kube-apiserver', text), 'encryption-provider-config'),
-  );
-  if (!used || !restored || used === restored || missing.has(used)) return undefined;
+function encryptionKeyRisk({ now, next }: ManifestReversal, { missing }: Sources): Risk | undefined {
+  const { used, restored } = encryptionChange(now, next) ?? {};
+  if (!used || !restored || missing.has(used)) return undefined;
   return {
     consequence: `data that was encrypted with the keys in ${used} could become unreadable`,
     advice: `To keep those keys, correct ${used} instead.`,
+  };
+}
+
+function signingKeyRisk({ now, next, isNew }: ManifestReversal, { missing }: Sources): Risk | undefined {
+  // A misspelled flag names a key that stays in use.
+  const kept = new Set(signingKeysOf(next));
+  const flag = rotatedSigningFlag(now, next, (path) => missing.has(path) || kept.has(path));
+  if (flag === undefined || isNew) return undefined;
+  return {
+    consequence: `it could undo the rotation of a signing key (--${flag})`,
+    advice: `To keep that key, correct ${hostPathOf(now, flag) ?? 'the flag'} instead.`,
   };
 }
 
@@ -71,40 +100,33 @@ function protectsNothingMore(edit: Edit, missing: Set<string>): boolean {
 }
 
 /** The kubelets delete their pods when they find an API without any. */
-function emptyClusterRisk({ file, origin, reverted }: Reversal, { settings }: Sources): Risk | undefined {
-  const isEtcd = file.role === 'manifest' && file.readBy.includes('etcd');
+function emptyClusterRisk({ origin, next }: ManifestReversal, { settings }: Sources): Risk | undefined {
   // A record is a reference only if its own data directory has data.
-  if (!isEtcd || origin === 'record' || settings.etcdData.length > 0) return undefined;
-  if (settingsOf('etcd', reverted).flags.get('initial-cluster-state') === 'existing') return undefined;
+  if (origin === 'record' || settings.etcdData.length > 0) return undefined;
+  if (next.flags.get('initial-cluster-state') === 'existing') return undefined;
   return {
     consequence: 'no etcd data was found on this master, so etcd could start a new, empty cluster',
     advice: "If etcd's disk is only unmounted, mount it. If the data is lost, restore a backup.",
   };
 }
 
-function dataRisk({ file, current, reverted }: Reversal, { settings }: Sources): Risk | undefined {
-  if (file.role !== 'manifest' || !file.readBy.includes('etcd')) return undefined;
-  const [now, then] = [current, reverted].map((text) => settingsOf('etcd', text));
-  const [used, restored] = [now!, then!].map((pod) => hostPathOf(pod, 'data-dir'));
-  if (now!.flags.get('wal-dir') !== then!.flags.get('wal-dir'))
-    return { consequence: "it would change the location of etcd's WAL" };
+function dataRisk({ now, next }: ManifestReversal, { settings }: Sources): Risk | undefined {
+  if (movesWal(now, next)) return { consequence: "it would change the location of etcd's WAL" };
+  const [used, restored] = [hostPathOf(now, 'data-dir'), hostPathOf(next, 'data-dir')];
   // If the current manifest does not show which data directory it uses, any other directory may hold newer data.
   const other = settings.etcdData.find((one) => one !== restored && (used === undefined || one === used));
-  if (then!.isPartial || used === restored || other === undefined) return undefined;
+  if (next.isPartial || used === restored || other === undefined) return undefined;
   return {
     consequence: `etcd would use the data in ${restored}, and not that in ${other}, which may be the one that you want`,
     advice: `To use ${other}, set --data-dir, and both the mountPath and the hostPath of the volume etcd-data, to it.`,
   };
 }
 
-function imageRisk({ file, current, reverted }: Reversal, { settings }: Sources): Risk | undefined {
-  const component = file.role === 'manifest' ? file.readBy.find(isComponent) : undefined;
-  if (!component) return undefined;
-  const [now = '', then = ''] = [current, reverted].map((text) => settingsOf(component, text).image);
-  if (now === then) return undefined;
+function imageRisk({ component, now, next }: ManifestReversal, { settings }: Sources): Risk | undefined {
+  if (now.image === next.image) return undefined;
   // Only an image that is on the node can have run.
-  const mayHaveRun = settings.images?.filter((image) => now === '' || isSameImage(image, now)) ?? [now];
-  const newer = mayHaveRun.find((image) => isNewer(image, then));
+  const mayHaveRun = settings.images?.filter((image) => now.image === '' || isSameImage(image, now.image));
+  const newer = (mayHaveRun ?? [now.image]).find((image) => isNewer(image, next.image));
   return newer === undefined
     ? undefined
     : { consequence: `it could downgrade ${component}, because ${newer} may have run` };
