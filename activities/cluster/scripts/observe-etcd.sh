@@ -80,6 +80,7 @@ if etcd::list_containers "$NODE" >"$WORK_DIR/containers" 2>"$WORK_DIR/runtime"; 
     RESULTS_FILE=$WORK_DIR/member-values observe_member &
 else
     cpr::report runtimeError "$(cpr::last_error "$WORK_DIR/runtime")"
+    cpr::report logUnreadable yes
 fi
 
 # Adds the results of the background job, and exits.
@@ -231,13 +232,12 @@ print_log_tails() {
 }
 
 # When a container crashes again, the kubelet removes its predecessor, which may be the only one that was listed.
-print_current_logs() {
-    if ! print_log_tails "$WORK_DIR/containers" >"$WORK_DIR/log" &&
-        etcd::list_containers "$NODE" >"$WORK_DIR/relisted" 2>/dev/null &&
-        [ "$(<"$WORK_DIR/containers")" != "$(<"$WORK_DIR/relisted")" ]; then
-        print_log_tails "$WORK_DIR/relisted" >>"$WORK_DIR/log" || :
-    fi
-    cat "$WORK_DIR/log"
+# Fails if a log still could not be read.
+read_current_logs() {
+    print_log_tails "$WORK_DIR/containers" >"$WORK_DIR/log" && return 0
+    etcd::list_containers "$NODE" >"$WORK_DIR/relisted" 2>/dev/null &&
+        [ "$(<"$WORK_DIR/containers")" != "$(<"$WORK_DIR/relisted")" ] &&
+        print_log_tails "$WORK_DIR/relisted" >>"$WORK_DIR/log"
 }
 
 # At startup, a member compares its data with its peers' and exits on a mismatch. Its own data is the corrupt copy only
@@ -287,7 +287,8 @@ count_log_patterns() {
 }
 
 if [ -s "$WORK_DIR/containers" ]; then
-    cpr::report log "$(print_current_logs | count_log_patterns)"
+    read_current_logs || cpr::report logUnreadable yes
+    cpr::report log "$(count_log_patterns <"$WORK_DIR/log")"
 else
     cpr::report log ''
 fi

@@ -121,6 +121,8 @@ export interface EtcdHost {
   certificates: { state: 'usable' | 'missing' | 'expired' | 'key-mismatch' | 'unparsable'; detail: string };
   /** How often each signature appears in the logs of the most recent etcd containers. */
   log: Record<EtcdLogSignature, number> & { startedEmpty?: number };
+  /** A log could not be read, so the counts may be too low. */
+  logUnreadable?: true;
   /** The corruption is in the database, and not only in the WAL or a Raft snapshot. */
   databaseDamaged?: true;
   /** The addresses of the network interfaces. Older scripts omit them. */

@@ -70,6 +70,7 @@ export function rankDataDirectories(inspection: Inspection): DataHistory[] {
       (one, other) =>
         longestFirst(one.log, other.log) ||
         readiness(other) - readiness(one) ||
+        Number(mayBeRejected(one)) - Number(mayBeRejected(other)) ||
         other.log.commit - one.log.commit,
     );
 }
@@ -94,6 +95,11 @@ function longestFirst(one: DataHistory['log'], other: DataHistory['log']): numbe
 
 function readiness(history: DataHistory): number {
   return Number(isInPlace(history)) + Number(isRunning(history));
+}
+
+/** The member is down, and the log in which it would have reported corruption could not be read. */
+export function mayBeRejected(history: DataHistory): boolean {
+  return isInPlace(history) && !isRunning(history) && history.master.host?.logUnreadable === true;
 }
 
 /** The directory is the one from which its master's member starts. */

@@ -4,6 +4,7 @@ import { listOf, timeText } from '../../text.ts';
 import {
   type DataHistory,
   hasUsableDatabase,
+  mayBeRejected,
   rankDataDirectories,
   readableDataDirectories,
   whyCannotVote,
@@ -85,7 +86,8 @@ function directoryFact(
   const { term, index, commit } = history.log;
   const open = index > commit ? ` (committed ${commit})` : '';
   const caveat = lost ? `; ${lost}` : '';
-  return `term ${term}, index ${index}${open}, ${progressText(history)}${caveat}`;
+  const doubt = mayBeRejected(history) ? "; etcd's log could not be read, so the data may be damaged" : '';
+  return `term ${term}, index ${index}${open}, ${progressText(history)}${caveat}${doubt}`;
 }
 
 /** `revision 5918 (2026-12-18 02:04:31 UTC)`. */

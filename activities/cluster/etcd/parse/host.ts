@@ -28,6 +28,7 @@ export function parseHost(values: Values): EtcdHost {
     manifest: parseManifest(values),
     certificates: parseCertificateFiles(requireValue(values, 'certificates')),
     log: parseLog(requireValue(values, 'log')),
+    ...(values['logUnreadable'] !== undefined && { logUnreadable: true }),
     ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
     ...(values['addresses'] && { addresses: parseAddresses(values['addresses']) }),
     ...parseWithoutOperator(values),

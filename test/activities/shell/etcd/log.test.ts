@@ -130,13 +130,21 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
   }
 
   it('reads the log of the next container if the listed one has been removed', async (t) => {
-    const { log } = await hostAfter(t, (on) => {
+    const { log, logUnreadable } = await hostAfter(t, (on) => {
       containersOf(on, { etcd: 'EXITED' });
       on.write('fake/next-containers.json', on.read('fake/containers.json').replace('"etcd-0"', '"etcd-1"'));
       on.remove('fake/logs/etcd-0');
       on.write('fake/logs/etcd-1', 'panic: page 23 already freed\n');
     });
-    assert.equal(log.dataCorrupt, 1);
+    assert.deepEqual([log.dataCorrupt, logUnreadable], [1, undefined]);
+  });
+
+  it('reports a log that stays unreadable', async (t) => {
+    const { logUnreadable } = await hostAfter(t, (on) => {
+      containersOf(on, { etcd: 'EXITED' });
+      on.remove('fake/logs/etcd-0');
+    });
+    assert.equal(logUnreadable, true);
   });
 
   it('reads the logs of the last two etcd containers, and of no other pod', async (t) => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rankDataDirectories } from '../../../../domain/runbooks/etcd-quorum-restore/data-directories.ts';
+import { inspectionFacts } from '../../../../domain/runbooks/etcd-quorum-restore/facts.ts';
 import { summaryOfQuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';
 import { inspected, on, quorumPlan, snapshotFile } from '../../../support/etcd/quorum.ts';
 
@@ -13,6 +15,24 @@ test('a database with a damaged WAL ranks above an older snapshot, unless it is 
   assert.deepEqual([source.way, source.revision, source.until], ['database', 80_044, undefined]);
   on(inspection, 0).host!.databaseDamaged = true;
   assert.equal(quorumPlan(inspection).pins.restore?.source.way, 'snapshot');
+});
+
+test('of two equal copies, the one whose log could be read is used, but a newer copy is not passed over', () => {
+  const inspection = inspected('stopped', 'stopped', 'lost');
+  const [first, second] = [on(inspection, 0), on(inspection, 1)];
+  const { memberId } = second.directories[0]!.log!;
+  second.directories[0]!.log = { ...first.directories[0]!.log!, memberId };
+  const best = () => rankDataDirectories(inspection)[0]!.master.name;
+  assert.equal(best(), 'master-0');
+  first.host!.logUnreadable = true;
+  assert.equal(best(), 'master-1');
+  first.directories[0]!.log!.index += 1;
+  assert.equal(best(), 'master-0');
+  const doubts = inspectionFacts(inspection, {}).filter(({ fact }) => fact.includes('may be damaged'));
+  assert.deepEqual(
+    doubts.map(({ fact }) => fact.split(':')[0]),
+    ['master-0'],
+  );
 });
 
 test('a plan for a chosen method names the method with the least data loss', () => {
