@@ -20,7 +20,7 @@ import { faultNamed } from '../../../../lab/faults/index.ts';
 import { SHORT_ROLLOUTS } from '../../../../lab/platform/delays.ts';
 import { silentProgress } from '../../../../lib/progress.ts';
 import { loadInventory, realClusters } from '../../../../worker/config/inventory.ts';
-import { untilSettled, untilThreeVoters } from '../../support/etcd/operator.ts';
+import { untilMembersRolledOut, untilSettled, untilThreeVoters } from '../../support/etcd/operator.ts';
 import { useLab } from '../../support/use-lab.ts';
 
 /** Needs a dedicated lab: each of the four faults is observed for at least two minutes. */
@@ -130,9 +130,6 @@ for (const [name, cause] of cases) {
     if (name === 'etcd-address-change') return;
     await fault.healByForce(lab, NODE, { progress });
     await untilThreeVoters(lab, 'master-0');
-    await untilSettled(lab, 2);
-    // A membership change creates a new revision shortly afterward. The next fault must not overlap with it.
-    await sleep(30_000);
-    await untilSettled(lab, 2);
+    await untilMembersRolledOut(lab, 'master-0');
   });
 }

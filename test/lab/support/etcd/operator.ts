@@ -78,6 +78,20 @@ export async function untilSettled(lab: Lab, atLeast: number, minutes = 10): Pro
   });
 }
 
+/**
+ * Waits until every node has a revision that lists the current members. The operator creates that revision some time
+ * after a membership change, and its rollout would repair or worsen a fault that is injected in between.
+ */
+export async function untilMembersRolledOut(lab: Lab, node: string): Promise<void> {
+  await until('a revision with the current members', 5, async () => {
+    const path = `${NAMESPACE}/configmaps/etcd-endpoints-${await revisionOf(lab)}`;
+    const listed = Object.keys((await lab.api.get<{ data: object }>(path)).data);
+    const members = (await memberLines(lab, node)).map((line) => line.split(',')[0]!);
+    return members.every((id) => listed.includes(id)) || `${path} lists ${listed.join()}`;
+  });
+  await untilSettled(lab, await revisionOf(lab));
+}
+
 /** Waits for three voters that all serve a linearizable read, running etcdctl on `node`. */
 export async function untilThreeVoters(lab: Lab, node: string, minutes = 10): Promise<void> {
   await until('three healthy voters', minutes, async () => {
