@@ -17,9 +17,9 @@ const RENEWAL_MS = 200_000;
 /** Copies the files that the run replaces to its directory on each master. Never overwrites. */
 export async function backUpCertificates(
   access: ClusterAccess,
-  { pins }: RenewalPlanInput,
+  { pins: params }: RenewalPlanInput,
 ): Promise<ActivityResult> {
-  const { runId, masters } = pins;
+  const { runId, masters } = params;
   const { changed, names } = await onEach(masters, ({ node, certificates }) =>
     runScript(access, { node, runId }, 'back-up-certificates.sh', certificates),
   );
@@ -30,9 +30,9 @@ export async function backUpCertificates(
 /** Renews the planned certificates on all masters, once per run. Restarts nothing. */
 export async function renewWithKubeadm(
   access: ClusterAccess,
-  { pins }: RenewalPlanInput,
+  { pins: params }: RenewalPlanInput,
 ): Promise<ActivityResult> {
-  const { runId, masters } = pins;
+  const { runId, masters } = params;
   reportWaiting(['for kubeadm to generate keys and certificates']);
   const { changed } = await onEach(masters, ({ node, certificates }) =>
     runScript(access, { node, runId }, 'renew-certificates.sh', certificates, { timeoutMs: RENEWAL_MS }),

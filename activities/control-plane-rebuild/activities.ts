@@ -34,18 +34,20 @@ export function createRebuildActivities(registry: ClusterRegistry) {
   return {
     inspectRebuild: bindToCluster(registry)(inspectRebuild),
     restoreBackupData: onMachine(restoreData),
-    deleteRestoredData: onMachine(async (access, { pins }: RebuildInput) =>
-      resultOf(pins.machine.name, await runOnMachine(access, pins, ['restore-data.sh', 'rollback'])),
+    deleteRestoredData: onMachine(async (access, { pins: params }: RebuildInput) =>
+      resultOf(params.machine.name, await runOnMachine(access, params, ['restore-data.sh', 'rollback'])),
     ),
     restoreBackupFiles: onMachine(
-      async (access, { pins }: RebuildInput) =>
-        await installFiles(access, pins, filesForMachine(approvedBackup(access, pins).files, pins)),
+      async (access, { pins: params }: RebuildInput) =>
+        await installFiles(access, params, filesForMachine(approvedBackup(access, params).files, params)),
     ),
-    renewRestoredCertificates: onMachine(async (access, { pins }: RebuildInput): Promise<ActivityResult> => {
-      await runOnMaster(access, pins, ['back-up-certificates.sh', ...pins.renew]);
-      await runOnMaster(access, pins, ['renew-certificates.sh', ...pins.renew]);
-      return { changed: true, sentence: `renewed ${pins.renew.join(', ')}` };
-    }),
+    renewRestoredCertificates: onMachine(
+      async (access, { pins: params }: RebuildInput): Promise<ActivityResult> => {
+        await runOnMaster(access, params, ['back-up-certificates.sh', ...params.renew]);
+        await runOnMaster(access, params, ['renew-certificates.sh', ...params.renew]);
+        return { changed: true, sentence: `renewed ${params.renew.join(', ')}` };
+      },
+    ),
     startRebuiltMaster: onMachine(start),
   };
 }
@@ -85,8 +87,8 @@ function approvedBackup(
   );
 }
 
-async function restoreData(access: ClusterAccess, { pins }: RebuildInput): Promise<ActivityResult> {
-  const backup = approvedBackup(access, pins);
+async function restoreData(access: ClusterAccess, { pins: params }: RebuildInput): Promise<ActivityResult> {
+  const backup = approvedBackup(access, params);
   const { snapshot, settings, time } = backup.contents;
   async function* upload() {
     let sent = 0;
@@ -101,7 +103,7 @@ async function restoreData(access: ClusterAccess, { pins }: RebuildInput): Promi
   // The revision bump grows by 1,000 per second of the backup's age, so that restoring a backup twice does not reuse
   // revisions.
   const bump = 1_000_000_000 + Math.max(0, Date.now() - Date.parse(time));
-  const peerUrl = `https://${hostAndPort(pins.machine.address, settings.ports.peer)}`;
+  const peerUrl = `https://${hostAndPort(params.machine.address, settings.ports.peer)}`;
   const command: Command = [
     'restore-data.sh',
     'run',
@@ -111,8 +113,8 @@ async function restoreData(access: ClusterAccess, { pins }: RebuildInput): Promi
     bump,
   ];
   return resultOf(
-    pins.machine.name,
-    await runOnMachine(access, pins, command, { upload, timeoutMs: UPLOAD_MS }),
+    params.machine.name,
+    await runOnMachine(access, params, command, { upload, timeoutMs: UPLOAD_MS }),
   );
 }
 
@@ -123,24 +125,24 @@ function runOnMaster(access: ClusterAccess, { machine, runId }: RebuildParameter
   return runScript(access, machine.name, command, 240_000, runId);
 }
 
-async function start(access: ClusterAccess, { pins }: RebuildInput): Promise<ActivityResult> {
-  const { name, address } = pins.machine;
-  const { committed } = await runOnMachine(access, pins, ['commit-rebuild.sh', 'status']);
+async function start(access: ClusterAccess, { pins: params }: RebuildInput): Promise<ActivityResult> {
+  const { name, address } = params.machine;
+  const { committed } = await runOnMachine(access, params, ['commit-rebuild.sh', 'status']);
   // Probe for the old control plane only before the commit. Afterward, the new machine itself responds at the endpoint.
   if (committed !== 'yes') {
-    const backup = approvedBackup(access, pins);
+    const backup = approvedBackup(access, params);
     const signs = signsOfLife(await probePorts(access, name, probeOf(backup)), backup.contents.settings);
     if (signs.length > 0)
       throw failure('PreconditionFailed', `the old control plane responds: ${signs.join('; ')}`, {
         unbegun: true,
       });
   }
-  await runOnMachine(access, pins, ['commit-rebuild.sh', 'commit']);
-  await runOnMaster(access, pins, ['back-up-certificates.sh']);
-  if (isMoved(pins))
-    await runOnMaster(access, pins, ['change-address.sh', 'run', pins.oldAddress, address, 'localhost']);
-  await runOnMaster(access, pins, ['renew-kubelet.sh']);
-  if (isMoved(pins))
-    await runOnMaster(access, pins, ['update-config-maps.sh', 'run', pins.oldAddress, address]);
+  await runOnMachine(access, params, ['commit-rebuild.sh', 'commit']);
+  await runOnMaster(access, params, ['back-up-certificates.sh']);
+  if (isMoved(params))
+    await runOnMaster(access, params, ['change-address.sh', 'run', params.oldAddress, address, 'localhost']);
+  await runOnMaster(access, params, ['renew-kubelet.sh']);
+  if (isMoved(params))
+    await runOnMaster(access, params, ['update-config-maps.sh', 'run', params.oldAddress, address]);
   return { changed: true, sentence: `started the control plane on ${name} at ${address}` };
 }

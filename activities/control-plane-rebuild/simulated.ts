@@ -44,11 +44,13 @@ export function simulatedRebuild(load: () => EtcdModel, clock: () => Date): Rebu
   }
   return {
     inspectRebuild: async () => rebuildObservationOf(load(), clock()),
-    restoreBackupData: async ({ pins }) => set(pins.machine.name, 'hasData', true, 'restored the data'),
-    deleteRestoredData: async ({ pins }) => set(pins.machine.name, 'hasData', false, 'deleted the data'),
-    restoreBackupFiles: async ({ pins }) => setFiles(load(), pins.machine.name, true),
-    renewRestoredCertificates: async ({ pins }) =>
-      set(pins.machine.name, 'isRenewed', true, 'renewed the certificates'),
+    restoreBackupData: async ({ pins: params }) =>
+      set(params.machine.name, 'hasData', true, 'restored the data'),
+    deleteRestoredData: async ({ pins: params }) =>
+      set(params.machine.name, 'hasData', false, 'deleted the data'),
+    restoreBackupFiles: async ({ pins: params }) => setFiles(load(), params.machine.name, true),
+    renewRestoredCertificates: async ({ pins: params }) =>
+      set(params.machine.name, 'isRenewed', true, 'renewed the certificates'),
     async startRebuiltMaster({ pins: { machine } }) {
       const cluster = load();
       const { blank } = nodeIn(cluster, machine.name);

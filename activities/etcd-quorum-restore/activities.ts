@@ -12,9 +12,9 @@ import { bringApiBack, fenceMasters, prepareRestore, startQuorum, unfenceMasters
 import { verifyEtcdRecovered, verifyPlatformRestored, verifyQuorumServes } from './verify.ts';
 
 export function createQuorumActivities(registry: ClusterRegistry) {
-  const approved = bindTo(registry, ({ cluster, pins }: QuorumActivityInput) => ({
+  const approved = bindTo(registry, ({ cluster, pins: params }: QuorumActivityInput) => ({
     cluster,
-    scripts: pins.scripts,
+    scripts: params.scripts,
   }));
   const on = <Input, Result>(work: (context: RestoreContext, input: Input) => Promise<Result>) =>
     approved((access, input: QuorumActivityInput & Input) => work({ ...access, pins: input.pins }, input));

@@ -67,16 +67,16 @@ function admissionOf(
 
 /** With `awaited`, keeps promoting for one poll interval or until that master is a voting member. */
 async function promoteLearners(context: RestoreContext, awaited?: string): Promise<Membership> {
-  const { pins } = context;
-  const urls = Object.keys(pins.hosts).map((node) => peerUrlOf(pins, node));
-  const wait = awaited === undefined ? [0, 'nobody'] : [POLL_SECONDS, peerUrlOf(pins, awaited)];
-  const values = await runOn(context, pins.first, ['promote-learner.sh', ...wait, ...urls], 2);
+  const { pins: params } = context;
+  const urls = Object.keys(params.hosts).map((node) => peerUrlOf(params, node));
+  const wait = awaited === undefined ? [0, 'nobody'] : [POLL_SECONDS, peerUrlOf(params, awaited)];
+  const values = await runOn(context, params.first, ['promote-learner.sh', ...wait, ...urls], 2);
   const { members } = parseMembers(requireValue(values, 'members'));
   const revisions = values['podRevisions']?.split('\n').map((line) => line.split(' '));
   const renewedAt = Number(values['operatorLease']);
   return {
-    memberOf: (node) => members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(pins, node))),
-    operatorInactive: renewedAt > 0 && renewedAt <= (pins.restore?.raisedTo ?? 0),
+    memberOf: (node) => members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(params, node))),
+    operatorInactive: renewedAt > 0 && renewedAt <= (params.restore?.raisedTo ?? 0),
     podRevisions: (node) =>
       revisions ? (revisions.find(([name]) => name === node)?.slice(1) ?? ['0', '0']) : [],
   };

@@ -9,15 +9,15 @@ const MAX_SHOWN = 50;
 
 /** Lists the changes that will be lost, from audit logs and kubelets. Names masters without a list; does not fail. */
 export async function noteLoss(context: RestoreContext): Promise<ActivityResult & { changes: string[] }> {
-  const { pins, signal } = context;
-  const since = pins.restore?.source.until ?? '';
-  const nodes = reachableMasters(pins);
+  const { pins: params, signal } = context;
+  const since = params.restore?.source.until ?? '';
+  const nodes = reachableMasters(params);
   const outputs = await Promise.all(
     nodes.map((node) => runOn(context, node, ['note-loss.sh', since], 1).catch((): Values => ({}))),
   );
   signal.throwIfAborted();
   const changes = lastChanges(outputs.flatMap((values) => linesOf(values['changes'] ?? '')));
-  const incomplete = [...pins.silent, ...nodes.filter((_, at) => outputs[at]?.['whole'] !== 'yes')];
+  const incomplete = [...params.silent, ...nodes.filter((_, at) => outputs[at]?.['whole'] !== 'yes')];
   const rotated = nodes.flatMap((node, at) => {
     const from = Date.parse(outputs[at]?.['logsFrom'] ?? '');
     return from > Date.parse(since) ? [`on ${node} at ${timeText(new Date(from).toISOString())}`] : [];
@@ -27,7 +27,7 @@ export async function noteLoss(context: RestoreContext): Promise<ActivityResult 
     rotated.length > 0 && `The list is incomplete: the audit logs start ${listOf(rotated)}.`,
     changes.length > 0 && 'Changes from the first ten seconds may be preserved.',
     changes.length > MAX_SHOWN &&
-      `The full list is in ${snapshotDirectory(pins.runId)}/changes.txt on the masters.`,
+      `The full list is in ${snapshotDirectory(params.runId)}/changes.txt on the masters.`,
     incomplete.length > 0 && `${listOf(incomplete)} could not report all changes.`,
   ];
   return {

@@ -16,13 +16,13 @@ export async function awaitOldMembers(
   nodes: string[],
   forMs: number,
 ): Promise<{ back: string[]; over?: string }> {
-  const { cluster, pins, signal } = context;
+  const { cluster, pins: params, signal } = context;
   const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
   if (listed.length === 0) return { back: [], over: `The inventory no longer lists ${listOf(nodes)}.` };
   const deadline = Date.now() + forMs;
   let run = 'open';
   do {
-    if (run === 'open') ({ run } = await inspectMember(context, pins.first));
+    if (run === 'open') ({ run } = await inspectMember(context, params.first));
     if (run === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
     const results =
       run === 'started' ? await Promise.allSettled(listed.map((node) => inspectMember(context, node))) : [];

@@ -103,19 +103,19 @@ async function recheckPreconditions(
   context: RestoreContext,
   preflightCheck: (inspection: Inspection, params: QuorumParameters) => string | undefined,
 ): Promise<'started' | 'due'> {
-  const { pins } = context;
-  const inspection = await inspectEtcd(context, { scope: 'data', runId: pins.runId });
+  const { pins: params } = context;
+  const inspection = await inspectEtcd(context, { scope: 'data', runId: params.runId });
   if (reachedIn(inspection).some(({ run }) => run === 'started')) return 'started';
-  const because = preflightCheck(inspection, pins);
+  const because = preflightCheck(inspection, params);
   if (because === undefined) return 'due';
-  const unread = inspection.masters.filter(({ name, seen }) => !seen.known && !pins.silent.includes(name));
-  const unbegun = !unread.some(({ name }) => name === pins.first);
+  const unread = inspection.masters.filter(({ name, seen }) => !seen.known && !params.silent.includes(name));
+  const unbegun = !unread.some(({ name }) => name === params.first);
   throw failure(unread.length > 0 ? 'NodeUnreachable' : 'PreconditionFailed', because, { unbegun });
 }
 
 /** Waits for a leader, makes the kubelets restart failed containers, and waits for the API. */
 export async function bringApiBack(context: RestoreContext, timeoutMs: number): Promise<ActivityResult> {
-  const { pins, signal } = context;
+  const { pins: params, signal } = context;
   const deadline = Date.now() + timeoutMs;
   const until = (goal: WaitText, succeeds: () => Promise<unknown>) =>
     waitUntilStable(
@@ -129,16 +129,16 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
       { goal, soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
     );
   await until('for etcd to start', async () => {
-    if (!(await inspectMember(context, pins.first)).answer?.hasLeader)
-      throw new Error(`etcd on ${pins.first} has no leader`);
+    if (!(await inspectMember(context, params.first)).answer?.hasLeader)
+      throw new Error(`etcd on ${params.first} has no leader`);
   });
-  for (const node of restartedApiServers(pins)) await restartApiServer(context, node);
+  for (const node of restartedApiServers(params)) await restartApiServer(context, node);
   await wakeControlPlane(context);
-  const alarms = remainingAlarms(pins);
+  const alarms = remainingAlarms(params);
   if (alarms.length > 0)
     return {
       changed: true,
-      sentence: `etcd on ${pins.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
+      sentence: `etcd on ${params.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
     };
   await until('for the API to respond', () => readFromEtcd(context));
   // The controller manager and the scheduler may have exited again while the API server was starting.
@@ -146,14 +146,14 @@ export async function bringApiBack(context: RestoreContext, timeoutMs: number): 
   let firstRevision: number | undefined;
   // API servers renew their own leases every ten seconds.
   await until('for etcd to commit a write', async () => {
-    const { answer } = await inspectMember(context, pins.first);
+    const { answer } = await inspectMember(context, params.first);
     if (answer?.alarms) throw new Error(`etcd rejects writes because of the ${listOf(answer.alarms)} alarm`);
     firstRevision ??= answer?.revision;
     if (!answer || answer.revision === firstRevision) throw new Error('etcd has not committed a write yet');
   });
   return {
     changed: true,
-    sentence: `etcd on ${pins.first} has a leader and commits writes, and the API responds.`,
+    sentence: `etcd on ${params.first} has a leader and commits writes, and the API responds.`,
   };
 }
 

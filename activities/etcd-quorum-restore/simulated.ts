@@ -35,10 +35,10 @@ export function simulatedQuorumActions(
     if (because !== undefined) throw failure('PreconditionFailed', because, { unbegun: true });
   };
   return {
-    prepareRestore: async ({ pins }) => {
-      if (restores()[pins.runId]) return unchanged('The new data is ready.');
-      restores()[pins.runId] = 'prepared';
-      return change(load(), `prepare ${pins.first}`, 'The new data is ready.');
+    prepareRestore: async ({ pins: params }) => {
+      if (restores()[params.runId]) return unchanged('The new data is ready.');
+      restores()[params.runId] = 'prepared';
+      return change(load(), `prepare ${params.first}`, 'The new data is ready.');
     },
     discardStagedSnapshot: async () => {},
     noteLoss: async () => ({
@@ -46,50 +46,50 @@ export function simulatedQuorumActions(
       sentence: 'The practice cluster has no writes to lose.',
       changes: [],
     }),
-    fenceMasters: async ({ pins }) => {
-      if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
-      recheckPreconditions(checkBeforeFence, pins);
-      for (const node of pins.fenced) fence(load(), node, pins.runId);
+    fenceMasters: async ({ pins: params }) => {
+      if (restores()[params.runId] === 'started') return unchanged('This run has already started etcd.');
+      recheckPreconditions(checkBeforeFence, params);
+      for (const node of params.fenced) fence(load(), node, params.runId);
       return { changed: true, sentence: 'The old data is in quarantine.' };
     },
-    unfenceMasters: async ({ pins, nodes }) => {
-      if (restores()[pins.runId] === 'started')
+    unfenceMasters: async ({ pins: params, nodes }) => {
+      if (restores()[params.runId] === 'started')
         throw failure('PreconditionFailed', 'this run has already started etcd');
-      restores()[pins.runId] = 'aborted';
-      for (const node of nodes) unfence(load(), node, pins.runId);
+      restores()[params.runId] = 'aborted';
+      for (const node of nodes) unfence(load(), node, params.runId);
       return { changed: true, sentence: 'The old data was restored.' };
     },
-    startQuorum: async ({ pins }) => {
-      if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
-      recheckPreconditions(checkBeforeStart, pins);
-      restores()[pins.runId] = 'started';
-      return start(load(), pins);
+    startQuorum: async ({ pins: params }) => {
+      if (restores()[params.runId] === 'started') return unchanged('This run has already started etcd.');
+      recheckPreconditions(checkBeforeStart, params);
+      restores()[params.runId] = 'started';
+      return start(load(), params);
     },
     bringApiBack: async () => {
       if (!hasQuorum(load())) throw failure('NotYetHealthy', 'etcd has no leader');
       Object.assign(load(), { apiReachable: true, signerAlive: true });
       return { changed: true, sentence: 'The API responds.' };
     },
-    admitNext: async ({ pins, nodes }) => {
+    admitNext: async ({ pins: params, nodes }) => {
       // Avoids a busy loop: OldMemberGuard retries immediately for as long as a kubelet is broken.
       if (!nodes.every((node) => kubeletReports(load(), node)))
         await heartbeating((signal) => sleep(1000, signal));
-      return admit(load(), pins.first, nodes);
+      return admit(load(), params.first, nodes);
     },
-    proveQuorumServes: async ({ pins }) => verifyVoters(load(), membersAtEnd(pins)),
-    proveEtcdWhole: async ({ pins }) => verifyVoters(load(), Object.keys(pins.hosts)),
+    proveQuorumServes: async ({ pins: params }) => verifyVoters(load(), membersAtEnd(params)),
+    proveEtcdWhole: async ({ pins: params }) => verifyVoters(load(), Object.keys(params.hosts)),
     provePlatformRestored: async () => {
       const { missing, ...settled } = verifyOperatorsSettled(observationOf(load(), clock()));
       if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
       return settled;
     },
-    awaitOldMembers: async ({ pins, nodes }) => {
+    awaitOldMembers: async ({ pins: params, nodes }) => {
       await heartbeating((signal) => sleep(1000, signal));
-      const state = restores()[pins.runId];
+      const state = restores()[params.runId];
       if (state === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
       return { back: nodes.filter((node) => state === 'started' && etcdMasterIn(load(), node).ssh) };
     },
-    fenceOldMember: async ({ pins, node }) => fence(load(), node, pins.runId),
+    fenceOldMember: async ({ pins: params, node }) => fence(load(), node, params.runId),
   };
 }
 

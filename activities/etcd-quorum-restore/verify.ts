@@ -34,7 +34,7 @@ export async function verifyQuorumServes(
   context: RestoreContext,
   { soakMs, timeoutMs }: SoakTimes,
 ): Promise<{ proofs: string[] }> {
-  const { pins, signal } = context;
+  const { pins: params, signal } = context;
   const leases = new Map<string, number>();
   let collected: Reading<boolean> = unknown('not checked yet', 'probe-controller.sh');
   let isFirst = true;
@@ -43,7 +43,7 @@ export async function verifyQuorumServes(
       collected = await readingOf(garbageCollectorWorks(context), collected.source);
     const apiServers: Serving['apiServers'] = [];
     // Sequential, because each comparison makes a member read every object.
-    for (const node of withApiServer(pins)) {
+    for (const node of withApiServer(params)) {
       // Later rounds show the unmet conditions of the previous one.
       if (isFirst) reportWaiting([`for the comparison of the API server on ${node} with etcd`]);
       const comparison = await readingOf(compare(context, node), 'compare-api.sh');
@@ -54,8 +54,8 @@ export async function verifyQuorumServes(
     const members = await readingOf(hashMembers(context), 'hash-etcd.sh');
     return verifyServingState(
       { apiServers, collected, members },
-      pins.restore?.raisedTo,
-      pins.unauthenticated,
+      params.restore?.raisedTo,
+      params.unauthenticated,
     );
   };
   const { proofs } = await waitUntilStable(checkOnce, notYetHealthy, {
@@ -83,9 +83,9 @@ async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> 
 
 /** Prefers the local member: since OpenShift 4.23, etcd serves HTTP on a port that is closed between masters. */
 async function runComparison(context: RestoreContext, node: string): Promise<Values> {
-  const { pins } = context;
-  if (membersAtEnd(pins).includes(node)) return runOn(context, node, ['compare-api.sh', 'localhost'], 6);
-  const { hosts, first } = pins;
+  const { pins: params } = context;
+  if (membersAtEnd(params).includes(node)) return runOn(context, node, ['compare-api.sh', 'localhost'], 6);
+  const { hosts, first } = params;
   const values = await runOn(context, first, ['compare-api.sh', 'localhost', node, hosts[node] ?? ''], 6);
   // Released scripts always compare their own master's API server.
   return values['apiNode'] === node

@@ -21,12 +21,12 @@ type MemberInput = EtcdActivityInput<MemberParameters>;
 export function createEtcdActivities(access: ClusterRegistry) {
   /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>(
-    { cluster, pins }: MemberInput,
+    { cluster, pins: params }: MemberInput,
     work: (session: ClusterAccess, params: MemberParameters) => Promise<T>,
   ): Promise<T> {
-    const { target, executor, survivors, scripts } = pins;
+    const { target, executor, survivors, scripts } = params;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
-    return withCluster(access, { cluster, nodes, scripts }, (session) => work(session, pins));
+    return withCluster(access, { cluster, nodes, scripts }, (session) => work(session, params));
   }
   const onCluster = bindToCluster(access);
   return {
@@ -54,9 +54,11 @@ export function createEtcdActivities(access: ClusterRegistry) {
       ),
     updateMember: (input: EtcdActivityInput & { to: string[] }) =>
       onMasters(input, (session, params) => updateMember(session, params, input.to)),
-    renewCertificates: onCluster((session, { pins }: EtcdActivityInput) => renewCertificates(session, pins)),
-    forceRedeployment: onCluster((session, { pins }: { pins: Pick<EtcdParameters, 'runId'> }) =>
-      forceRedeployment(session, pins),
+    renewCertificates: onCluster((session, { pins: params }: EtcdActivityInput) =>
+      renewCertificates(session, params),
+    ),
+    forceRedeployment: onCluster((session, { pins: params }: { pins: Pick<EtcdParameters, 'runId'> }) =>
+      forceRedeployment(session, params),
     ),
     ...createRemediatorActivities(access),
   };

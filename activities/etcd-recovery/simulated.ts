@@ -53,22 +53,22 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
   };
 }
 
-function machineLags(cluster: EtcdModel, { pins, goal }: AwaitEtcdInput): boolean {
-  const { machine, address } = etcdMasterIn(cluster, pins.target.node);
+function machineLags(cluster: EtcdModel, { pins: params, goal }: AwaitEtcdInput): boolean {
+  const { machine, address } = etcdMasterIn(cluster, params.target.node);
   return goal !== 'revision' && machine !== address;
 }
 
 function checkGoal(
   cluster: EtcdModel,
-  { goal, after = 0, pins }: AwaitEtcdInput,
+  { goal, after = 0, pins: params }: AwaitEtcdInput,
   now: Date,
 ): { proofs: string[]; missing: string[] } {
   const { model } = cluster;
-  const { node } = pins.target;
+  const { node } = params.target;
   const master = etcdMasterIn(cluster, node);
   if (goal === 'revision')
     return conditionResult(
-      model.latest > after && (pins.certificates.cure === 'none' || master.inAllCerts === master.address),
+      model.latest > after && (params.certificates.cure === 'none' || master.inAllCerts === master.address),
       `revision ${model.latest} is newer than ${after}`,
     );
   if (goal === 'rolled-out')
@@ -80,7 +80,7 @@ function checkGoal(
   if (goal === 'voter')
     return conditionResult(member !== undefined && !member.learner, `${node} has a voting member`);
   return verifyEtcdRecovered(etcdObservationOf(cluster, now), hashesOf(cluster), {
-    pins,
+    pins: params,
     raftGapAtMost: 1_000,
   });
 }
@@ -94,22 +94,22 @@ function conditionResult(holds: boolean, description: string): { proofs: string[
 /** Simulated EtcdRecovery actions. Like the real ones, they check first, so they are idempotent. */
 export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities, Reads> {
   return {
-    takeSnapshot: async ({ pins }) => {
+    takeSnapshot: async ({ pins: params }) => {
       const cluster = load();
-      requireReachable(cluster, pins.executor.node);
-      return { ...saveSnapshot(cluster, pins), sha256: snapshotSha256, bytes: 110_000_160 };
+      requireReachable(cluster, params.executor.node);
+      return { ...saveSnapshot(cluster, params), sha256: snapshotSha256, bytes: 110_000_160 };
     },
-    copySnapshot: async ({ pins, snapshot }) => {
+    copySnapshot: async ({ pins: params, snapshot }) => {
       const cluster = load();
-      const path = `/var/lib/cpr/snapshots/${cluster.name}-${pins.runId}.age`;
-      if (!cluster.model.snapshots.includes(pins.runId) || snapshot.sha256 !== snapshotSha256)
+      const path = `/var/lib/cpr/snapshots/${cluster.name}-${params.runId}.age`;
+      if (!cluster.model.snapshots.includes(params.runId) || snapshot.sha256 !== snapshotSha256)
         throw failure('PreconditionFailed', `${snapshot.path} no longer exists`);
       if (cluster.model.copies.includes(path)) return { ...unchanged(`${path} already exists.`), path };
       cluster.model.copies.push(path);
       return { ...change(cluster, 'copy off node', `Wrote ${path}.`), path };
     },
-    pauseRemediators: ({ pins }) => setPaused(load(), pins, true),
-    resumeRemediators: ({ pins }) => setPaused(load(), pins, false),
+    pauseRemediators: ({ pins: params }) => setPaused(load(), params, true),
+    resumeRemediators: ({ pins: params }) => setPaused(load(), params, false),
     quarantineEtcd: async (input) => {
       const cluster = load();
       const { master, node } = targetOf(cluster, input);
@@ -124,14 +124,14 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
     restoreEtcd: async (input) => {
       const cluster = load();
       const { master, node } = targetOf(cluster, input);
-      const { pins } = input;
-      if (!cluster.model.members.some(({ id }) => id === pins.target.member?.id))
+      const { pins: params } = input;
+      if (!cluster.model.members.some(({ id }) => id === params.target.member?.id))
         throw failure('MemberRemoved', 'the member is no longer listed');
-      const data = master.quarantine[pins.runId];
-      if (!data) return unchanged(`Run ${pins.runId} has nothing in quarantine.`);
+      const data = master.quarantine[params.runId];
+      if (!data) return unchanged(`Run ${params.runId} has nothing in quarantine.`);
       master.data = data;
-      if (platformOf(pins).members.startsWithoutData) master.manifest = 'present';
-      delete master.quarantine[pins.runId];
+      if (platformOf(params).members.startsWithoutData) master.manifest = 'present';
+      delete master.quarantine[params.runId];
       return change(cluster, `restore ${node}`, `Restored the etcd data on ${node}.`);
     },
     renewCertificates: async (input) => {
@@ -145,16 +145,16 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
       else master.inAllCerts = '';
       return change(cluster, `renew certificates of ${node}`, `Requested new certificates for ${node}.`);
     },
-    removeMember: async ({ pins }) => {
+    removeMember: async ({ pins: params }) => {
       const cluster = load();
-      requireReachable(cluster, pins.executor.node);
+      requireReachable(cluster, params.executor.node);
       const { model } = cluster;
-      const id = pins.target.member?.id;
+      const id = params.target.member?.id;
       if (!model.members.some((member) => member.id === id)) return unchanged(`${id} is no longer listed.`);
       model.members = model.members.filter((member) => member.id !== id);
       // The replacement member receives a copy of a surviving member's database, so its file has the same size.
       const { fileBytes = {} } = model.database ?? {};
-      fileBytes[pins.target.node] = spaceOn(model, pins.executor.node).fileBytes;
+      fileBytes[params.target.node] = spaceOn(model, params.executor.node).fileBytes;
       return change(cluster, `remove ${id}`, `Removed ${id}.`);
     },
     addMember: async (input) => {
@@ -167,21 +167,22 @@ export function simulatedEtcdActions(load: () => EtcdModel): Omit<EtcdActivities
       Object.assign(master, { memberId: id, data: 'sound', manifest: 'present' });
       return change(cluster, `add ${id}`, `Added ${id}.`);
     },
-    updateMember: async ({ pins, to }) => {
+    updateMember: async ({ pins: params, to }) => {
       const cluster = load();
-      requireReachable(cluster, pins.executor.node);
-      const member = cluster.model.members.find(({ id }) => id === pins.target.member?.id);
+      requireReachable(cluster, params.executor.node);
+      const member = cluster.model.members.find(({ id }) => id === params.target.member?.id);
       if (!member) throw failure('PreconditionFailed', 'the member is no longer listed');
       const address = new URL(to[0] ?? '').hostname;
       if (member.address === address) return unchanged(`${member.id} is already at ${address}.`);
       member.address = address;
       return change(cluster, `update ${member.id} to ${address}`, `${member.id} is now at ${address}.`);
     },
-    forceRedeployment: async ({ pins }) => {
+    forceRedeployment: async ({ pins: params }) => {
       const cluster = load();
       const { model } = cluster;
-      if (model.forceReason.includes(pins.runId)) return unchanged('The redeployment was already requested.');
-      model.forceReason = `control-plane-recovery-${pins.runId}`;
+      if (model.forceReason.includes(params.runId))
+        return unchanged('The redeployment was already requested.');
+      model.forceReason = `control-plane-recovery-${params.runId}`;
       model.wanted ??= { ...model.revisions[model.latest] };
       return change(cluster, 'force redeployment', 'Requested a redeployment.');
     },
@@ -229,8 +230,8 @@ async function isFree(cluster: string, by: string | undefined): Promise<boolean>
   return by === undefined || (isRun(by) && (await isRecoveryOver(cluster, by)));
 }
 
-function targetOf(cluster: EtcdModel, { pins }: EtcdActivityInput) {
-  const { node } = pins.target;
+function targetOf(cluster: EtcdModel, { pins: params }: EtcdActivityInput) {
+  const { node } = params.target;
   requireReachable(cluster, node);
   return { master: etcdMasterIn(cluster, node), node };
 }

@@ -16,13 +16,13 @@ export function createEtcdSpaceActivities(access: ClusterRegistry) {
   }));
   return {
     measureEtcdSpace: bindToCluster(access)((session) => measureEtcdSpace(session, sizeCache)),
-    saveEtcdSnapshot: on<ActivityResult & { path: string; revision: number }>((session, { pins }) =>
-      takeSnapshot(session, { ...pins, survivors: pins.members }),
+    saveEtcdSnapshot: on<ActivityResult & { path: string; revision: number }>((session, { pins: params }) =>
+      takeSnapshot(session, { ...params, survivors: params.members }),
     ),
-    compactEtcd: on((session, { pins }) => compactEtcd(session, pins)),
-    proveObjectsFit: on((session, { pins }) => verifyObjectsFit(session, pins)),
-    defragmentNext: on((session, { pins }) => defragmentNext(session, pins)),
-    disarmNoSpace: on((session, { pins }) => disarmNoSpace(session, pins)),
+    compactEtcd: on((session, { pins: params }) => compactEtcd(session, params)),
+    proveObjectsFit: on((session, { pins: params }) => verifyObjectsFit(session, params)),
+    defragmentNext: on((session, { pins: params }) => defragmentNext(session, params)),
+    disarmNoSpace: on((session, { pins: params }) => disarmNoSpace(session, params)),
     proveSpace: on((session, input: SpaceActivityInput & SoakTimes) =>
       verifySpace(session, input.pins, input),
     ),

@@ -34,18 +34,18 @@ export function simulatedEtcdSpace(cluster: SimulatedCluster): EtcdSpaceActiviti
       };
     },
 
-    saveEtcdSnapshot: async ({ pins }) => saveSnapshot(requireAllMembers(cluster, pins), pins),
+    saveEtcdSnapshot: async ({ pins: params }) => saveSnapshot(requireAllMembers(cluster, params), params),
 
-    compactEtcd: async ({ pins }) => {
-      const { database } = requireAllMembers(cluster, pins).model;
+    compactEtcd: async ({ pins: params }) => {
+      const { database } = requireAllMembers(cluster, params).model;
       if (!database || database.historyBytes === 0) return unchanged('There is no history to compact.');
       database.historyBytes = 0;
       return change(cluster, 'compact', 'Compacted the history of all objects.');
     },
 
-    proveObjectsFit: async ({ pins }) => {
-      const { model } = requireAllMembers(cluster, pins);
-      const space = spaceOn(model, pins.executor.node);
+    proveObjectsFit: async ({ pins: params }) => {
+      const { model } = requireAllMembers(cluster, params);
+      const space = spaceOn(model, params.executor.node);
       const { inUseBytes, quotaBytes } = space;
       const filled = `${sizeOf(inUseBytes)} of the ${sizeOf(quotaBytes)} quota is in use after compaction`;
       if (isFilledBy(inUseBytes, space))
@@ -53,10 +53,10 @@ export function simulatedEtcdSpace(cluster: SimulatedCluster): EtcdSpaceActiviti
       return unchanged(`${filled}.`);
     },
 
-    defragmentNext: async ({ pins }) => {
-      const etcd = requireAllMembers(cluster, pins);
+    defragmentNext: async ({ pins: params }) => {
+      const etcd = requireAllMembers(cluster, params);
       const { database } = etcd.model;
-      const [next, ...others] = toDefragment(etcd, pins);
+      const [next, ...others] = toDefragment(etcd, params);
       if (!database || next === undefined)
         return { ...unchanged('No member needs defragmentation.'), done: true };
       const space = spaceOn(etcd.model, next);
@@ -70,25 +70,25 @@ export function simulatedEtcdSpace(cluster: SimulatedCluster): EtcdSpaceActiviti
       return { ...change(cluster, `defragment ${next}`, sentence), done: others.length === 0 };
     },
 
-    disarmNoSpace: async ({ pins }) => {
-      const { model } = requireAllMembers(cluster, pins);
+    disarmNoSpace: async ({ pins: params }) => {
+      const { model } = requireAllMembers(cluster, params);
       if (model.alarms === undefined) return unchanged('No NOSPACE alarm is active.');
-      const full = pins.members.find(({ node }) => isFull(model, node));
+      const full = params.members.find(({ node }) => isFull(model, node));
       if (full)
         throw failure('PreconditionFailed', `the database on ${full.node} has reached its quota again`);
       model.alarms = undefined;
       return change(cluster, 'disarm', 'Disarmed the NOSPACE alarm.');
     },
 
-    proveSpace: async ({ pins }) => {
-      const { model } = requireAllMembers(cluster, pins);
+    proveSpace: async ({ pins: params }) => {
+      const { model } = requireAllMembers(cluster, params);
       if (model.alarms) throw failure('NotYetHealthy', `the ${model.alarms} alarm is active`);
       const postconditions = [
         'no member reports an alarm',
         'etcd commits writes',
         'all members have the same hash',
       ];
-      const space = spaceOn(model, pins.executor.node);
+      const space = spaceOn(model, params.executor.node);
       const outlook = outlookOf({ space, kinds: kindsIn(model) }, cluster);
       return { changed: false, sentence: `${postconditions.join('; ')}.`, proofs: postconditions, outlook };
     },

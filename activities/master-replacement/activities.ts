@@ -21,25 +21,25 @@ export function createReplacementActivities(registry: ClusterRegistry, save: Sav
     inspectReplacement: bindToCluster(registry)((access, input: InspectInput) =>
       inspectReplacement(registry, access, input),
     ),
-    removeMaster: onMasters((access, { pins }) => removeMaster(access, pins)),
+    removeMaster: onMasters((access, { pins: params }) => removeMaster(access, params)),
     recordMaster: onMasters((access, input: RecordInput) => recordMaster(access, input, save)),
     /**
      * Reads and installs the keys in one activity, so that they are only in the worker's memory and never in the
      * history.
      */
-    copySharedFiles: onMachine(async (access, { pins }: JoinActivityInput) => {
-      const values = await exportApproved(access, pins, 'keys');
+    copySharedFiles: onMachine(async (access, { pins: params }: JoinActivityInput) => {
+      const values = await exportApproved(access, params, 'keys');
       return await installFiles(
         access,
-        pins,
+        params,
         await filesIn(values, 'keys'),
         await filesIn(values, 'settings'),
       );
     }),
     joinMaster: onMachine(joinMaster),
     rollBackJoin: onMachine(rollBackJoin),
-    awaitOldMachine: onMasters((access, { pins }) => awaitOldMachine(registry, access, pins)),
-    fenceOldMachine: onMasters((access, { pins }) => fenceOldMachine(registry, access, pins)),
+    awaitOldMachine: onMasters((access, { pins: params }) => awaitOldMachine(registry, access, params)),
+    fenceOldMachine: onMasters((access, { pins: params }) => fenceOldMachine(registry, access, params)),
   };
 }
 

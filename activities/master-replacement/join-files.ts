@@ -99,12 +99,12 @@ function joinValues(command: string[]): string[] {
   return joined;
 }
 
-function withNewAddress(text: string, { settings, pins }: JoinInput): string {
+function withNewAddress(text: string, { settings, pins: params }: JoinInput): string {
   const address = new RegExp(
     `(?<=^|[=/[])${settings.address.replaceAll('.', String.raw`\.`)}(?=$|\\]|:\\d+(,|$))`,
     'g',
   );
-  return text.replaceAll(address, pins.machine.address);
+  return text.replaceAll(address, params.machine.address);
 }
 
 function joinConfiguration(input: JoinInput): object {

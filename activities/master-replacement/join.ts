@@ -17,30 +17,36 @@ export type JoinActivityInput = MachineInput<JoinParameters>;
 const JOIN_MS = 16 * 60_000;
 
 /** kubeadm cannot resume a join, so an attempt that did not finish is rolled back first. */
-export async function joinMaster(access: NodeAccess, { pins }: JoinActivityInput): Promise<ActivityResult> {
-  const { name } = pins.machine;
+export async function joinMaster(
+  access: NodeAccess,
+  { pins: params }: JoinActivityInput,
+): Promise<ActivityResult> {
+  const { name } = params.machine;
   reportWaiting([`for kubeadm to join ${name}`]);
-  const hasJoined = await settleLastAttempt(access, pins, 'status');
-  if (!hasJoined) await attemptJoin(access, pins);
-  await changeToken(access, pins, 'delete');
+  const hasJoined = await settleLastAttempt(access, params, 'status');
+  if (!hasJoined) await attemptJoin(access, params);
+  await changeToken(access, params, 'delete');
   return { changed: true, sentence: `${name} has joined, and the bootstrap token is deleted` };
 }
 
-export async function rollBackJoin(access: NodeAccess, { pins }: JoinActivityInput): Promise<RollbackResult> {
-  const { name } = pins.machine;
-  const hasJoined = await settleLastAttempt(access, pins, 'abort');
-  await changeToken(access, pins, 'delete');
+export async function rollBackJoin(
+  access: NodeAccess,
+  { pins: params }: JoinActivityInput,
+): Promise<RollbackResult> {
+  const { name } = params.machine;
+  const hasJoined = await settleLastAttempt(access, params, 'abort');
+  await changeToken(access, params, 'delete');
   return hasJoined
     ? { changed: false, kept: true, sentence: `${name} stays a master, because it has finished joining` }
     : { changed: true, sentence: `the member, the Node and the bootstrap token of ${name} are removed` };
 }
 
-async function attemptJoin(access: NodeAccess, pins: JoinParameters): Promise<void> {
+async function attemptJoin(access: NodeAccess, params: JoinParameters): Promise<void> {
   const [values, members] = await Promise.all([
-    exportApproved(access, pins, 'settings'),
-    listMembers(access, pins),
+    exportApproved(access, params, 'settings'),
+    listMembers(access, params),
   ]);
-  const stranger = members.find(({ id }) => pins.survivors.every(({ memberId }) => memberId !== id));
+  const stranger = members.find(({ id }) => params.survivors.every(({ memberId }) => memberId !== id));
   if (stranger)
     throw failure(
       'PreconditionFailed',
@@ -48,34 +54,39 @@ async function attemptJoin(access: NodeAccess, pins: JoinParameters): Promise<vo
     );
   const secret = randomBytes(8).toString('hex');
   const input = JSON.stringify(
-    joinFiles({ ...(await parseSource(values)), members, pins, token: `${tokenId(pins)}.${secret}` }),
+    joinFiles({
+      ...(await parseSource(values)),
+      members,
+      pins: params,
+      token: `${tokenId(params)}.${secret}`,
+    }),
   );
-  await changeToken(access, pins, 'create', secret);
-  await runOnMachine(access, pins, ['join-master.sh', 'join'], { input, timeoutMs: JOIN_MS });
+  await changeToken(access, params, 'create', secret);
+  await runOnMachine(access, params, ['join-master.sh', 'join'], { input, timeoutMs: JOIN_MS });
 }
 
 /** Returns whether the machine has joined. Otherwise, leaves it without a member, a Node or kubeadm's files. */
 async function settleLastAttempt(
   access: NodeAccess,
-  pins: JoinParameters,
+  params: JoinParameters,
   how: 'status' | 'abort',
 ): Promise<boolean> {
-  const { joined, attempt } = await runOnMachine(access, pins, ['join-master.sh', how]);
+  const { joined, attempt } = await runOnMachine(access, params, ['join-master.sh', how]);
   if (joined === 'yes' || attempt === undefined) return joined === 'yes';
-  const { machine, executor, peerUrl, runId } = pins;
+  const { machine, executor, peerUrl, runId } = params;
   // The member goes first: if it already votes, stopping it could cost quorum.
-  const member = (await listMembers(access, pins)).find(({ peerUrls }) => peerUrls.includes(peerUrl));
-  if (member) await removeMember(access, { ...pins, target: { node: machine.name, member } });
-  await runOnMachine(access, pins, ['reset-join.sh', 'stop', attempt], { timeoutMs: 300_000 });
+  const member = (await listMembers(access, params)).find(({ peerUrls }) => peerUrls.includes(peerUrl));
+  if (member) await removeMember(access, { ...params, target: { node: machine.name, member } });
+  await runOnMachine(access, params, ['reset-join.sh', 'stop', attempt], { timeoutMs: 300_000 });
   await runScript(access, executor.node, ['delete-node.sh', machine.name, 'any'], 60_000, runId);
-  await runOnMachine(access, pins, ['reset-join.sh', 'forget', attempt]);
+  await runOnMachine(access, params, ['reset-join.sh', 'forget', attempt]);
   return false;
 }
 
 /** Throws unless every approved member responds with quorum. */
-async function listMembers(access: NodeAccess, pins: JoinParameters): Promise<EtcdMember[]> {
-  const lists = (await readAllMembers(access, pins)).map(({ name, view: { self, members } }) => {
-    if (members.known && valueOf(self)?.clusterId === pins.clusterId) return members.value;
+async function listMembers(access: NodeAccess, params: JoinParameters): Promise<EtcdMember[]> {
+  const lists = (await readAllMembers(access, params)).map(({ name, view: { self, members } }) => {
+    if (members.known && valueOf(self)?.clusterId === params.clusterId) return members.value;
     const problem = members.known ? 'belongs to another cluster' : `does not respond: ${members.why}`;
     throw failure('MembershipUnclear', `etcd on ${name} ${problem}`);
   });
@@ -88,19 +99,19 @@ function tokenId({ runId }: JoinParameters): string {
 
 async function changeToken(
   { transport, signal }: NodeAccess,
-  pins: JoinParameters,
+  params: JoinParameters,
   how: 'create' | 'delete',
   input = '',
 ): Promise<void> {
   const {
     executor: { node },
     runId,
-  } = pins;
+  } = params;
   await transport.run({
     node,
     script: 'join-token.sh',
     runId,
-    args: [node, how, tokenId(pins)],
+    args: [node, how, tokenId(params)],
     input,
     signal,
   });

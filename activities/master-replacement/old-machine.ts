@@ -20,10 +20,10 @@ const WATCH_MS = 30 * 60_000;
 
 export async function removeMaster(
   access: ClusterAccess,
-  pins: ReplacementParameters,
+  params: ReplacementParameters,
 ): Promise<ActivityResult> {
-  const { target, old, executor, runId } = pins;
-  const { sentence } = await removeMember(access, pins);
+  const { target, old, executor, runId } = params;
+  const { sentence } = await removeMember(access, params);
   await runScript(access, executor.node, ['delete-node.sh', target.node, old.uid ?? 'none'], 60_000, runId);
   await releaseFromGuards(access.cluster.name, target.node);
   return { changed: true, sentence: `${sentence}; its Node is deleted` };
@@ -68,9 +68,9 @@ export function awaitOldMachine(
 export async function fenceOldMachine(
   registry: ClusterRegistry,
   access: ClusterAccess,
-  pins: ReplacementParameters,
+  params: ReplacementParameters,
 ): Promise<ActivityResult> {
-  const { target, old, survivors, scripts, runId } = pins;
+  const { target, old, survivors, scripts, runId } = params;
   const own = accessTo(registry, access, target.node, old.entry);
   const hosts = [
     ...survivors.flatMap(({ peerUrls }) => hostsOf(peerUrls)),

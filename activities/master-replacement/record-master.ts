@@ -28,15 +28,15 @@ export interface RecordInput {
  */
 export async function recordMaster(
   access: ClusterAccess,
-  { cluster, pins }: RecordInput,
+  { cluster, pins: params }: RecordInput,
   save: SaveMaster,
 ): Promise<ActivityResult & { unsaved?: string }> {
   const { masters, session } = access.cluster;
-  const { name, entry } = pins.machine;
-  const old = pins.target.node;
-  await checkMachine(pins)(access, pins);
+  const { name, entry } = params.machine;
+  const old = params.target.node;
+  await checkMachine(params)(access, params);
   if (name !== old) {
-    await runScript(access, pins.executor.node, ['update-roles.sh', old, name], 60_000, pins.runId);
+    await runScript(access, params.executor.node, ['update-roles.sh', old, name], 60_000, params.runId);
     delete masters[old];
   }
   masters[name] = entry;
@@ -47,12 +47,12 @@ export async function recordMaster(
     return result;
   } catch (error) {
     const unsaved = `The inventory file is unchanged (${messageOf(error)}). Before the worker restarts, replace ${old} in it with ${name}: ${JSON.stringify(entry)}`;
-    return { ...result, unsaved, next: `${unsaved}. ${pins.summary.afterwards}` };
+    return { ...result, unsaved, next: `${unsaved}. ${params.summary.afterwards}` };
   }
 }
 
 /** On kubeadm, the plan names the machine. On OpenShift, it appears only during the run, so no approval covers it. */
-const checkMachine = perPlatform<(access: ClusterAccess, pins: RecordInput['pins']) => Promise<void>>({
+const checkMachine = perPlatform<(access: ClusterAccess, params: RecordInput['pins']) => Promise<void>>({
   kubeadm: async () => {},
   async openshift(access, { old, machine: { name, entry } }) {
     const registered = await readRegistered(access);

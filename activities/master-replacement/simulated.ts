@@ -102,10 +102,10 @@ export function simulatedReplacement(
       cluster.model.members = cluster.model.members.filter(({ id }) => id !== target.member?.id);
       return change(cluster, `remove ${target.node}`, `Removed the member and the Node of ${target.node}.`);
     },
-    recordMaster: async ({ pins }) => unchanged(`cpr already reaches ${pins.machine.name}.`),
-    copySharedFiles: async ({ pins }) => setFiles(load(), pins.machine.name, true),
-    removeInstalledFiles: async ({ pins }) => setFiles(load(), pins.machine.name, false),
-    joinMaster: async ({ pins }) => startBlankMaster(load(), pins.machine.name),
+    recordMaster: async ({ pins: params }) => unchanged(`cpr already reaches ${params.machine.name}.`),
+    copySharedFiles: async ({ pins: params }) => setFiles(load(), params.machine.name, true),
+    removeInstalledFiles: async ({ pins: params }) => setFiles(load(), params.machine.name, false),
+    joinMaster: async ({ pins: params }) => startBlankMaster(load(), params.machine.name),
     rollBackJoin: async ({ pins: { machine } }) =>
       nodeIn(load(), machine.name).blank
         ? unchanged(`${machine.name} has no member.`)

@@ -26,16 +26,16 @@ const SCRIPT_TIMEOUT_MS = 90_000;
  */
 export async function forceNewRevision(
   access: ClusterAccess,
-  { pins }: RevisionActivityInput,
+  { pins: params }: RevisionActivityInput,
   attempt: number,
 ): Promise<ActivityResult> {
-  const { operator: kind, executor, runId } = pins;
-  const reason = redeploymentReason(pins);
+  const { operator: kind, executor, runId } = params;
+  const reason = redeploymentReason(params);
   const observation = await observeControlPlane(access.cluster, access.transport, access.signal);
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     const object = await withApi(access, (api) => readStaticPodOperator(api, `${kind}s`));
     if (object.spec?.forceRedeploymentReason === reason) return forcedResult(reason, false);
-    const because = checkCurrent(parseStaticPodOperator(kind, object), observation, pins);
+    const because = checkCurrent(parseStaticPodOperator(kind, object), observation, params);
     if (because !== undefined) throw notForced(because, attempt);
     const version = object.metadata?.resourceVersion;
     if (version === undefined) throw notForced(`${kind}s/cluster has no resourceVersion`, attempt);
@@ -50,16 +50,16 @@ export async function forceNewRevision(
 function checkCurrent(
   current: StaticPodOperator,
   observation: Observation,
-  pins: RevisionParameters,
+  params: RevisionParameters,
 ): string | undefined {
-  const because = checkBeforeForcing(observation, pins);
+  const because = checkBeforeForcing(observation, params);
   if (because !== undefined) return because;
   const { platform } = observation;
   const observed = existing(platform.operators)?.find(({ kind }) => kind === current.kind);
   if (current.forceRedeploymentReason !== observed?.forceRedeploymentReason)
     return 'someone else has just forced one';
   const operators = { ...platform.operators, value: [current] };
-  return checkBeforeForcing({ ...observation, platform: { ...platform, operators } }, pins);
+  return checkBeforeForcing({ ...observation, platform: { ...platform, operators } }, params);
 }
 
 function forcedResult(reason: string, changed: boolean): ActivityResult {

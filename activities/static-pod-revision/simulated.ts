@@ -14,16 +14,16 @@ import { unlessStuck } from './verify.ts';
 /** Simulated StaticPodRevision activities. The simulated operator finishes its rollout at once. */
 export function simulatedRevision(cluster: SimulatedCluster, clock: () => Date): RevisionActivities {
   return {
-    forceNewRevision: async ({ pins }) => {
-      const reason = redeploymentReason(pins);
+    forceNewRevision: async ({ pins: params }) => {
+      const reason = redeploymentReason(params);
       if (cluster.rollout?.reason === reason)
         return unchanged(`forceRedeploymentReason is already "${reason}"`);
-      const because = checkBeforeForcing(observationOf(cluster, clock()), pins);
+      const because = checkBeforeForcing(observationOf(cluster, clock()), params);
       // No simulated script outlives its attempt, so every attempt counts as the first.
       if (because !== undefined) throw notForced(because, 1);
       const { stuckOn, keepsFailing } = cluster.rollout ?? {};
       cluster.rollout = {
-        revision: pins.revision + 1,
+        revision: params.revision + 1,
         reason,
         ...(keepsFailing && { stuckOn, keepsFailing }),
       };
@@ -31,11 +31,11 @@ export function simulatedRevision(cluster: SimulatedCluster, clock: () => Date):
       return change(cluster, 'force revision', sentence);
     },
 
-    verifyRollout: async ({ pins }) => {
+    verifyRollout: async ({ pins: params }) => {
       const observation = observationOf(cluster, clock());
-      const operator = existing(observation.platform.operators)?.find(({ kind }) => kind === pins.operator);
+      const operator = existing(observation.platform.operators)?.find(({ kind }) => kind === params.operator);
       if (!operator) throw failure('NotYetHealthy', "could not read the operator's status");
-      const { proofs, missing } = unlessStuck(verifyNewRevision(operator, observation, pins));
+      const { proofs, missing } = unlessStuck(verifyNewRevision(operator, observation, params));
       if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
       return { ...verifiedResult(proofs), proofs };
     },

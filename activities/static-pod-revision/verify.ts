@@ -22,9 +22,9 @@ const POLL_MS = 5000;
 /** Waits until every master has run the new revision for `soakMs`, or until that revision is stuck too. */
 export async function verifyRollout(
   access: ClusterAccess,
-  { pins, soakMs, timeoutMs }: RevisionActivityInput & SoakTimes,
+  { pins: params, soakMs, timeoutMs }: RevisionActivityInput & SoakTimes,
 ): Promise<ActivityResult> {
-  const checkOnce = async () => unlessStuck(await readRollout(access, pins));
+  const checkOnce = async () => unlessStuck(await readRollout(access, params));
   const { proofs } = await waitUntilStable(
     checkOnce,
     (missing) => failure('NotYetHealthy', `the rollout has not finished in time: ${missing}`),
@@ -39,21 +39,21 @@ export function unlessStuck(result: RolloutResult): RolloutResult {
 }
 
 /** A read may fail while an API server restarts, which does not end the wait. */
-async function readRollout(access: ClusterAccess, pins: RevisionParameters): Promise<RolloutResult> {
+async function readRollout(access: ClusterAccess, params: RevisionParameters): Promise<RolloutResult> {
   try {
     return await withApi(access, async (api) => {
       const operator = parseStaticPodOperator(
-        pins.operator,
-        await readStaticPodOperator(api, `${pins.operator}s`),
+        params.operator,
+        await readStaticPodOperator(api, `${params.operator}s`),
       );
       const masters = await Promise.all(
-        pins.masters.map(async (name) => ({
+        params.masters.map(async (name) => ({
           name,
           mirrorPods: await readingOf(listMirrorPods(api, name).then(parseMirrorPods), `GET pods on ${name}`),
         })),
       );
       const at = new Date(Date.now() + api.clockOffsetMs()).toISOString();
-      return verifyNewRevision(operator, { at, masters }, pins);
+      return verifyNewRevision(operator, { at, masters }, params);
     });
   } catch (error) {
     access.signal.throwIfAborted();

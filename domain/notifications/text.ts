@@ -194,11 +194,11 @@ function openingOf(state: RunState, outcome: NonNullable<RunState['outcome']>): 
 function ended(state: RunState): NotificationText {
   const { cluster, outcome, plan } = state;
   if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
-  const { status, owed, handOver } = outcome;
+  const { status, owed, handOver: nextStep } = outcome;
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
   return {
     sentence: `${openingOf(state, outcome)}: ${afterColon(rest)}`,
-    details: [unrepaired(state, status), ...workOf(state, status), owed?.what ?? '', handOver ?? ''],
+    details: [unrepaired(state, status), ...workOf(state, status), owed?.what ?? '', nextStep ?? ''],
     command: status === 'expired' ? commandOf(state) : `cpr report ${copyableWord(cluster)}`,
     needsSomebody: isUnresolved(state, outcome),
   };

@@ -85,9 +85,9 @@ export function scriptList(plan: Plan): string {
 }
 
 /** A step names only its main script, not those for its checks or its rollback. */
-function pinnedScripts({ steps, pins }: Plan): [name: string, sha256: string][] {
+function pinnedScripts({ steps, pins: params }: Plan): [name: string, sha256: string][] {
   const ofSteps = steps.flatMap(({ script }) => (script ? [[script.name, script.sha256] as const] : []));
-  return Object.entries({ ...Object.fromEntries(ofSteps), ...pins.scripts });
+  return Object.entries({ ...Object.fromEntries(ofSteps), ...params.scripts });
 }
 
 function otherScriptLines(plan: Plan): string[] {

@@ -139,9 +139,9 @@ function approverText({ by, proof, at }: RecordedResponse): string {
 function leftToDo(state: RunState): string | undefined {
   const { outcome, plan } = state;
   if (!outcome) return undefined;
-  const { owed, handOver, status } = outcome;
-  if (owed) return `${owed.what}. Owner: ${owed.keptBy}. ${handOver ?? ''}`;
-  if (handOver !== undefined) return handOver.replace(/^Still to do: /, '');
+  const { owed, handOver: nextStep, status } = outcome;
+  if (owed) return `${owed.what}. Owner: ${owed.keptBy}. ${nextStep ?? ''}`;
+  if (nextStep !== undefined) return nextStep.replace(/^Still to do: /, '');
   if (status === 'dry-run') return `The entire plan. To start it, run "${commandOf(state)}".`;
   return status === 'healed' && plan ? summaryOf(plan).afterwards : 'Nothing.';
 }

@@ -45,12 +45,12 @@ export class SiteOperator extends Operator<Site> {
     const started = await cpr(command, '--by=ada', '--timeout=60s', ...flags);
     if ((await state())?.firstRun === before?.firstRun) return await this.#followError(started.screen, flags);
     const { runbook, outcome, steps } = await this.#attend(started.screen);
-    const { status, reason = '', sentence, handOver, evidence } = outcome!;
+    const { status, reason = '', sentence, handOver: nextStep, evidence } = outcome!;
     const ending = `${runbook} ${status} ${reason}`.trim();
     this.log(ending);
     const hasActed = steps.some(({ startedAt }) => startedAt);
     if (hasActed) this.actions.push(ending);
-    const advice = [sentence, handOver, ...evidence.map(({ fact }) => fact)].join(' ');
+    const advice = [sentence, nextStep, ...evidence.map(({ fact }) => fact)].join(' ');
     if (command === 'recover' && advice.includes('cpr snapshots restore'))
       return await this.#request('snapshots restore', '--identity', join(lab.dir, 'snapshots.identity'));
     const intact = flags.length === 0 && intactFlags(advice, sentence, lab);

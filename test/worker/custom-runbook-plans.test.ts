@@ -34,12 +34,12 @@ describe('phases', () => {
     ]`);
 
   it('are each complete on the selected masters before the next begins', () => {
-    const { steps, pins } = proposal(module).plan;
+    const { steps, pins: params } = proposal(module).plan;
     assert.equal(
       steps.map(({ id }) => id.replace(/^\w+-(.*)-master-/, '$1:')).join(' '),
       'a:1 a-done:1 key:2 b:1 b-done:1 b:2 b-done:2 ready:1 ready:2',
     );
-    assert.deepEqual(pins.actions['key-master-2']?.copy, { file: 'key', from: 'master-1' });
+    assert.deepEqual(params.actions['key-master-2']?.copy, { file: 'key', from: 'master-1' });
   });
 
   it('cannot be limited to one master', () => {
@@ -83,9 +83,9 @@ describe('parameters', () => {
   const path = '/var/log';
 
   it('are in the plan with their defaults, and reach the callbacks', () => {
-    const { pins, target } = proposal(module, { parameters: { path, days: 3 } }).plan;
-    assert.deepEqual(pins.parameters, { days: 3, path, tag: 'a', mode: 'safe', force: false });
-    assert.deepEqual([target, pins.actions['a-master-0']?.args], ['master-0', ['3']]);
+    const { pins: params, target } = proposal(module, { parameters: { path, days: 3 } }).plan;
+    assert.deepEqual(params.parameters, { days: 3, path, tag: 'a', mode: 'safe', force: false });
+    assert.deepEqual([target, params.actions['a-master-0']?.args], ['master-0', ['3']]);
     assert.equal(proposal(module, { parameters: { path, force: true } }).plan.target, healthy.cluster);
   });
 

@@ -28,7 +28,7 @@ test('every runbook in the registry is a named workflow', () => {
 });
 
 test('each procedure has the steps of its runbook, in the same order', () => {
-  const pins = {
+  const params = {
     target: {},
     masters: [],
     workers: [],
@@ -38,7 +38,7 @@ test('each procedure has the steps of its runbook, in the same order', () => {
     machine: { entry: {} },
   };
   const actionsOf = (name: string, platformName?: string) =>
-    Object.keys(procedureOf({ runbook: name, pins: { ...pins, platformName } } as never));
+    Object.keys(procedureOf({ runbook: name, pins: { ...params, platformName } } as never));
   for (const { name, steps } of runbooks.filter(({ definition }) => !definition)) {
     if (name === 'MasterReplacement')
       for (const platformName of platformNames)

@@ -21,16 +21,16 @@ export function Cleanup(input: RecoveryInput): Promise<RecoveryResult> {
 
 /** The steps in order. Each script gets the ID of the original run, to locate that run's backup. */
 export function cleanUp(plan: CleanupPlan): Procedure<CleanupStepId> {
-  const { cluster, pins } = plan;
+  const { cluster, pins: params } = plan;
   // The activity removes only the given run's pause, so it is called once per run.
-  const pauses = (pins.pauses ?? []).flatMap(({ runs, ...remediator }) =>
+  const pauses = (params.pauses ?? []).flatMap(({ runs, ...remediator }) =>
     runs.map((runId) => ({ cluster, pins: { runId, remediators: [remediator] } })),
   );
   return {
     // Once for each override. A value that another override or a person has set since then is left unchanged.
     lease: {
       async run({ name: target, label }) {
-        const lease = findOverride(pins, target)?.lease;
+        const lease = findOverride(params, target)?.lease;
         if (!lease) throw stepFailure(`the plan has no override for ${target}`);
         const { restoreLease } = overrideActivities(cluster).brief;
         const { changed, keyRemains, sentence, evidence } = await restoreLease.executeWithOptions(
@@ -57,8 +57,8 @@ export function cleanUp(plan: CleanupPlan): Procedure<CleanupStepId> {
 
     bootstrap: {
       run({ activities }) {
-        if (!pins.bootstrap) throw stepFailure('the plan specifies no credential');
-        const { runId, aborted, server, caSha256 } = pins.bootstrap;
+        if (!params.bootstrap) throw stepFailure('the plan specifies no credential');
+        const { runId, aborted, server, caSha256 } = params.bootstrap;
         const original = { ...runRefOf(plan), runId };
         if (aborted) return activities.restoreKubeletBackup(original);
         return activities.installDurableBootstrap({ ...original, server, caSha256 });

@@ -22,8 +22,8 @@ const restartTimeoutMs = 4 * 60_000;
 const recoveryTimeMs = 4 * 60_000;
 
 /** The steps in order. */
-export function renewCertificates({ cluster, pins }: RenewalPlan): Procedure<RenewalStepId> {
-  const approved = { cluster, pins };
+export function renewCertificates({ cluster, pins: params }: RenewalPlan): Procedure<RenewalStepId> {
+  const approved = { cluster, pins: params };
   /** The masters whose restart has finished. Masters whose step was skipped are not included. */
   const restarted = new Set<string>();
 
@@ -58,7 +58,7 @@ export function renewCertificates({ cluster, pins }: RenewalPlan): Procedure<Ren
         );
       },
       alsoChanges: {
-        proveCertificatesInUse: { ...approved, nodes: someOf(pins.masters.map(({ node }) => node)) },
+        proveCertificatesInUse: { ...approved, nodes: someOf(params.masters.map(({ node }) => node)) },
       },
     },
   };

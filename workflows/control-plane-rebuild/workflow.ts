@@ -13,8 +13,8 @@ export function ControlPlaneRebuild(input: RecoveryInput): Promise<RecoveryResul
 }
 
 /** The steps in order. */
-export function rebuild({ cluster, pins }: RebuildPlan): Procedure<RebuildStepId> {
-  const approved = { cluster, pins };
+export function rebuild({ cluster, pins: params }: RebuildPlan): Procedure<RebuildStepId> {
+  const approved = { cluster, pins: params };
   return {
     'restore-data': {
       run: (step) => step.activities.restoreBackupData(approved, upTo(250)),

@@ -23,8 +23,8 @@ export function end(ending: Ending): { next: 'end'; ending: Ending } {
 /** All possible endings of a run. Each is a result, not an error. */
 
 export function refused(verdict: Refuse): Ending {
-  const { reason, because, evidence, handOver } = verdict;
-  return { status: 'refused', reason, sentence: because, evidence, handOver };
+  const { reason, because, evidence, handOver: nextStep } = verdict;
+  return { status: 'refused', reason, sentence: because, evidence, handOver: nextStep };
 }
 
 export function resolved(verdict: Refuse): Ending {
@@ -92,12 +92,12 @@ export function healed(
   const late = stop
     ? ` The abort by ${stop.by} (${stop.reason}) came too late: the last step was already running, and nothing was rolled back.`
     : '';
-  const { owed, serving, handOver } = achieved;
+  const { owed, serving, handOver: nextStep } = achieved;
   return {
     status: serving ? 'owed' : 'healed',
     sentence: `${what}${late}`,
     evidence,
-    ...ifDefined({ owed, handOver }),
+    ...ifDefined({ owed, handOver: nextStep }),
   };
 }
 

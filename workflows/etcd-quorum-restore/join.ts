@@ -89,13 +89,13 @@ function needsRevision({ state }: NonNullable<Admission['turn']>, rounds: number
  */
 export async function forceRevision(
   step: StepContext,
-  { cluster, pins }: QuorumActivityInput,
+  { cluster, pins: params }: QuorumActivityInput,
 ): Promise<void> {
   const read = () => step.reads.readEtcdGate({ cluster }, { note: 'read the latest revision' });
   const { latestAvailableRevision: before, because } = await read();
   if (before === 0) throw stepFailure(`could not read etcds/cluster: ${because}`);
   const overridden = await withOverride(step.run, { target: 'etcd-unsafe-override', holdMs }, async () => {
-    await step.activities.forceRedeployment({ cluster, pins }, { note: 'request a new revision' });
+    await step.activities.forceRedeployment({ cluster, pins: params }, { note: 'request a new revision' });
     while ((await read()).latestAvailableRevision <= before) await sleep('3s');
   });
   if (!overridden.done) throw postpone('stopped while waiting for a revision');

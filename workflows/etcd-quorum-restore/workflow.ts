@@ -42,8 +42,8 @@ export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult>
 }
 
 /** The steps in order. Nothing is stopped until the new data is ready, or started until the old data is fenced. */
-export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumStepId> {
-  const approved = { cluster, pins };
+export function restoreQuorum({ cluster, pins: params }: QuorumPlan): Procedure<QuorumStepId> {
+  const approved = { cluster, pins: params };
   let lostChanges: string[] = [];
   /** The postconditions that the verification steps have established so far. */
   let verified: string[] = [];
@@ -60,10 +60,10 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
     prepare: {
       async run(step) {
         const result = await step.activities.prepareRestore(approved, withRetries(60));
-        if (pins.restore?.source.way !== 'snapshot') step.keep('snapshot', restoreSnapshotNote(pins));
+        if (params.restore?.source.way !== 'snapshot') step.keep('snapshot', restoreSnapshotNote(params));
         return result;
       },
-      rollback: (step) => step.activities.unfenceMasters({ ...approved, nodes: [pins.first] }, upTo(10)),
+      rollback: (step) => step.activities.unfenceMasters({ ...approved, nodes: [params.first] }, upTo(10)),
     },
 
     'note-loss': {
@@ -76,13 +76,13 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
 
     fence: {
       run(step) {
-        for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
-          step.keep(directory, oldDataNote(pins, directory, nodes));
+        for (const [directory, nodes] of quarantinesOn(params, params.fenced))
+          step.keep(directory, oldDataNote(params, directory, nodes));
         return step.activities.fenceMasters(approved, upTo(15));
       },
       async rollback(step) {
-        const result = await step.activities.unfenceMasters({ ...approved, nodes: pins.fenced }, upTo(15));
-        for (const [directory] of quarantinesOn(pins, pins.fenced)) step.keep(directory, undefined);
+        const result = await step.activities.unfenceMasters({ ...approved, nodes: params.fenced }, upTo(15));
+        for (const [directory] of quarantinesOn(params, params.fenced)) step.keep(directory, undefined);
         return result;
       },
     },
@@ -91,13 +91,13 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
     guard: {
       run: () => startOldMemberGuard(approved),
       watchdogChanges: {
-        fenceOldMember: { ...approved, node: oneOf(joiningLater(pins)) },
-        admitNext: { ...approved, nodes: someOf([...joining(pins), ...joiningLater(pins)]) },
+        fenceOldMember: { ...approved, node: oneOf(joiningLater(params)) },
+        admitNext: { ...approved, nodes: someOf([...joining(params), ...joiningLater(params)]) },
       },
     },
 
     restore: {
-      run: async (step) => ({ ...(await startEtcd(step)), lost: [lossText(pins), ...lostChanges] }),
+      run: async (step) => ({ ...(await startEtcd(step)), lost: [lossText(params), ...lostChanges] }),
       // A failed precondition can mean that the old data was moved back outside this run, so a retry fences again.
       retryFrom: { from: ['fence'], after: ['PreconditionFailed'] },
     },
@@ -114,14 +114,14 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
     },
     'add-members': {
       run: (step) => addMembersInTurn(step, approved),
-      alsoChanges: { admitNext: { ...approved, nodes: someOf(joining(pins)) } },
+      alsoChanges: { admitNext: { ...approved, nodes: someOf(joining(params)) } },
     },
 
     'verify-serving': {
       async run(step) {
         // If the `verify` step follows, it applies the soak time instead, because the operator is still restarting
         // members at this point.
-        const soakMs = verifiesMembers(pins) ? 0 : step.soakMs;
+        const soakMs = verifiesMembers(params) ? 0 : step.soakMs;
         const timeoutMs = 15 * 60_000 + soakMs;
         const { proofs } = await step.activities.proveQuorumServes(
           { ...approved, soakMs, timeoutMs },
@@ -151,16 +151,16 @@ export function restoreQuorum({ cluster, pins }: QuorumPlan): Procedure<QuorumSt
         );
         const result = addToVerified(proofs);
         if (notReady.length === 0) return result;
-        return { ...result, next: restoreOn(pins).verifyPlatform.notReady(shortListOf(notReady)) };
+        return { ...result, next: restoreOn(params).verifyPlatform.notReady(shortListOf(notReady)) };
       },
     },
   };
 }
 
-async function startOldMemberGuard({ cluster, pins }: QuorumActivityInput): Promise<ActivityResult> {
-  const id = guardWorkflowId(cluster, pins.runId);
-  const pendingMasters = listOf(joiningLater(pins));
-  const started = await startDetached('OldMemberGuard', id, { cluster, pins }, [
+async function startOldMemberGuard({ cluster, pins: params }: QuorumActivityInput): Promise<ActivityResult> {
+  const id = guardWorkflowId(cluster, params.runId);
+  const pendingMasters = listOf(joiningLater(params));
+  const started = await startDetached('OldMemberGuard', id, { cluster, pins: params }, [
     `OldMemberGuard ${cluster}: ${pendingMasters}`,
     'When a master that was unreachable during the restore returns, this workflow quarantines its old data and lets it rejoin.',
   ]);

@@ -55,12 +55,12 @@ const settleMs = 40 * 60_000;
 
 /** The steps in order. A plan contains only those that its fault and its platform need. */
 export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdStepId> {
-  const { cluster, target, pins } = plan;
-  const { abortMeans } = recoveryOn(pins);
-  const approved = { cluster, pins };
-  const change = { cluster, target, pins, memory };
-  const toNewAddress = { ...approved, to: [pins.target.newPeerUrl ?? ''] };
-  const toOldAddress = { ...approved, to: pins.target.member?.peerUrls ?? [] };
+  const { cluster, target, pins: params } = plan;
+  const { abortMeans } = recoveryOn(params);
+  const approved = { cluster, pins: params };
+  const change = { cluster, target, pins: params, memory };
+  const toNewAddress = { ...approved, to: [params.target.newPeerUrl ?? ''] };
+  const toOldAddress = { ...approved, to: params.target.member?.peerUrls ?? [] };
   const recheckBefore = (touches: Touches) => (step: StepContext) =>
     recheckPreconditions(step, { plan, memory, touches });
 
@@ -72,13 +72,13 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
       recheck: recheckBefore('data'),
       async run(step) {
         // Recorded first, because an activity that fails partway also leaves the directory.
-        step.keep('quarantine', quarantineNote(pins));
+        step.keep('quarantine', quarantineNote(params));
         const { changed, sentence, directory } = await step.activities.quarantineEtcd(approved, moveData);
-        step.keep('quarantine', quarantineNote(pins, directory));
+        step.keep('quarantine', quarantineNote(params, directory));
         return { changed, sentence };
       },
       async rollback(step) {
-        step.keep('mark', markerNote(pins));
+        step.keep('mark', markerNote(params));
         try {
           const result = await step.activities.restoreEtcd(approved, moveData);
           step.keep('quarantine', undefined);
@@ -86,7 +86,7 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
         } catch (error) {
           const { type, message } = describeFailure(error);
           // The data of a member that is no longer listed must never be restored.
-          if (type === 'MemberRemoved') return dataStaysInQuarantine(pins, message);
+          if (type === 'MemberRemoved') return dataStaysInQuarantine(params, message);
           throw error;
         }
       },
@@ -122,7 +122,7 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
     // Disables the operator's quorum guard until it has created a revision.
     'override-lease': {
       // In the other cases, a removal or an address change has just run the recheck.
-      ...((pins.strategy === 'rewrite' || !pins.target.member) && { recheck: recheckBefore('member') }),
+      ...((params.strategy === 'rewrite' || !params.target.member) && { recheck: recheckBefore('member') }),
       run: (step) => ensureNewRevision(step, change),
       alsoChanges: revisionChanges(approved),
       rollback: verifyQuorumGuardRestored,
@@ -138,7 +138,7 @@ export function recoverMember(plan: EtcdPlan, memory: Memory): Procedure<EtcdSte
 
     'await-voter': {
       async run(step) {
-        const note = archiveNote(pins);
+        const note = archiveNote(params);
         if (note) step.keep('archive', note);
         const { proofs } = await awaitGoal(step, change, { goal: 'voter', timeoutMs: rolloutMs });
         return verifiedResult(proofs);

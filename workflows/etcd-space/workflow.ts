@@ -39,17 +39,17 @@ const settleMs = 5 * 60_000;
 const compareMinutes = 15;
 
 /** The steps in order. */
-export function freeSpace({ cluster, pins }: EtcdSpacePlan): Procedure<SpaceStepId> {
-  const approved = { cluster, pins };
+export function freeSpace({ cluster, pins: params }: EtcdSpacePlan): Procedure<SpaceStepId> {
+  const approved = { cluster, pins: params };
   return {
     snapshot: {
       async run(step) {
-        step.keep('snapshot', partialSnapshotNote(pins, dataDirectory(pins, pins.executor.node)));
+        step.keep('snapshot', partialSnapshotNote(params, dataDirectory(params, params.executor.node)));
         const { changed, sentence, path, revision } = await step.activities.saveEtcdSnapshot(
           approved,
           snapshotOptions,
         );
-        step.keep('snapshot', snapshotNote(pins, path, `revision ${revision}, taken before compaction`));
+        step.keep('snapshot', snapshotNote(params, path, `revision ${revision}, taken before compaction`));
         return { changed, sentence };
       },
     },

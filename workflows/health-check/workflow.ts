@@ -20,7 +20,7 @@ import {
   type WithProposable,
 } from '../../domain/run/scripted/proposals.ts';
 import { type Choice, chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
-import { readBrake } from '../engine/execute/hold.ts';
+import { readPause } from '../engine/execute/hold.ts';
 import {
   calledAgainSignal,
   clusterQueue,
@@ -54,7 +54,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   countHealthCheck(result);
   Object.assign(result, sinceIn(result));
   await reportToIncident(request, result);
-  const pauseReading = routine?.pause ?? (await readBrake(cluster));
+  const pauseReading = routine?.pause ?? (await readPause(cluster));
   if (pauseReading.state !== 'off') result.paused = pausedBy(pauseReading, result.at);
   // Routine checks were introduced after the memo, so no older history contains one and they need no patch marker.
   if (isScheduledAndHealthy(result) && (routine ?? patched('healthy-memo'))) markHealthy(result);

@@ -62,7 +62,7 @@ export async function recheckOtherMasters(
 /** Waits until the postconditions of this stage are met and have held for the soak time. */
 export async function verifyKubelet(
   step: StepContext,
-  { cluster, target: node, pins }: KubeletPlan,
+  { cluster, target: node, pins: params }: KubeletPlan,
   stage: VerifyInput['stage'],
   since = step.run.state.startedAt,
 ): Promise<ActivityResult> {
@@ -70,7 +70,7 @@ export async function verifyKubelet(
   // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
   const soakMs = isLast ? 0 : step.soakMs;
   const timeoutMs = recoveryTimeMs + soakMs;
-  const { runId, server, etcdWasUnhealthy, cannotReport } = pins;
+  const { runId, server, etcdWasUnhealthy, cannotReport } = params;
   const input: VerifyInput = {
     cluster,
     node,
@@ -83,7 +83,7 @@ export async function verifyKubelet(
     soakMs,
     timeoutMs,
   };
-  if (isLast && pins.bootstrapOwed) input.bootstrapOwed = true;
+  if (isLast && params.bootstrapOwed) input.bootstrapOwed = true;
   const { proofs, remainingFault } = await step.reads.verifyKubeletRecovery(input, waitsUpTo(timeoutMs));
   Object.assign(step.run, { proofs, remainingFault });
   return verifiedResult(proofs);

@@ -10,10 +10,10 @@ import { describeFailure } from '../temporal/failures.ts';
 
 /** Restarts the kubelet once for each time that a person asks for it, and remembers the CSRs from before that. */
 export function restartOnce(plan: KubeletPlan) {
-  const { cluster, target: node, pins } = plan;
+  const { cluster, target: node, pins: params } = plan;
   const input = {
     ...runRefOf(plan),
-    ...ifDefined({ unusable: pins.unusable, means: nextCredentials[strategyOf(pins)] }),
+    ...ifDefined({ unusable: params.unusable, means: nextCredentials[strategyOf(params)] }),
   };
   /** The node restarts its kubelet only once for each number. */
   let attempt = 0;

@@ -42,13 +42,13 @@ const resubmitCsr = { from: ['file-request'], patch: 'request-filed-again' };
  * the kubelet and verifies it. `stepsByStrategy` in `domain/` lists the exact steps of each strategy.
  */
 export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
-  const { cluster, target: node, pins } = plan;
+  const { cluster, target: node, pins: params } = plan;
   const onNode = runRefOf(plan);
   const strategy = strategyOf(plan.pins);
   const means = nextCredentials[strategy];
 
   /** The key that was generated on the node, and its CSR. */
-  const ownRequest = { ...onNode, csr: pins.csr, publicKeySha256: '', uid: '' };
+  const ownRequest = { ...onNode, csr: params.csr, publicKeySha256: '', uid: '' };
   /** The activities compare the key and the CSR with the key on the node. */
   const anyOwnRequest = { ...ownRequest, publicKeySha256: anyValue, uid: anyValue };
   const restart = restartOnce(plan);
@@ -63,9 +63,9 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
     run: (step) =>
       step.activities.lendAdmin({
         ...onNode,
-        admin: requiredParameter(pins.admin),
+        admin: requiredParameter(params.admin),
         place,
-        expectedBootstrapSha256: pins.bootstrapSha256,
+        expectedBootstrapSha256: params.bootstrapSha256,
       }),
     rollback: restoreBackup,
   });
@@ -80,7 +80,7 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
 
     // Strategy: relink the certificate.
     relink: {
-      run: (step) => step.activities.relinkCertificate({ ...onNode, kept: requiredParameter(pins.kept) }),
+      run: (step) => step.activities.relinkCertificate({ ...onNode, kept: requiredParameter(params.kept) }),
     },
 
     // Strategy: sign with the local CA. The kubelet starts by itself once it has a certificate, so this counts as a restart.
@@ -88,11 +88,11 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
       recheck: (step) => step.recheckAfterPause(() => recheckOtherMasters(step, plan, 'restart')),
       async run(step) {
         const { issuedAt, ...result } = await step.pastPointOfNoReturn(() =>
-          step.activities.signKubeletCertificate({ ...onNode, ...requiredParameter(pins.signing) }),
+          step.activities.signKubeletCertificate({ ...onNode, ...requiredParameter(params.signing) }),
         );
         // The kubelet may start before the restart step, post the status of its pods, and never post it again. Evidence
         // therefore counts from the time when the certificate was issued.
-        if (pins.wasDown) since ??= issuedAt;
+        if (params.wasDown) since ??= issuedAt;
         return result;
       },
     },
@@ -164,16 +164,19 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
         // This strategy has no restart, which would have recorded the earlier CSRs.
         if (strategy === 'approvePendingCsr') {
           const options = { ...fewerRetries, note: "find the running kubelet's CSR" };
-          const pending = await step.activities.noteWaitingRequest({ cluster, node, csr: pins.csr }, options);
+          const pending = await step.activities.noteWaitingRequest(
+            { cluster, node, csr: params.csr },
+            options,
+          );
           restart.earlierCsrs = pending.before;
           since ??= pending.startedAt;
         }
         return await step.activities.approveKubeletCsr(
-          { cluster, node, ...pins.csr, before: restart.earlierCsrs },
+          { cluster, node, ...params.csr, before: restart.earlierCsrs },
           fewerRetries,
         );
       },
-      alsoChanges: { approveKubeletCsr: { cluster, node, ...pins.csr, before: anyValue } },
+      alsoChanges: { approveKubeletCsr: { cluster, node, ...params.csr, before: anyValue } },
       retryFrom: { from: credentialSteps, after: ['TwoMatchingCsrs', 'CsrDenied', 'CsrNotYetThere'] },
     },
 

@@ -17,8 +17,8 @@ const kubeadmJoin: StepOptions = { ...upTo(20), retry: { maximumInterval: '5s', 
 
 /** The steps on kubeadm, in order. The run itself joins a blank machine. */
 export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Procedure<JoinStepId> {
-  const { cluster, pins } = plan;
-  const approved = { cluster, pins };
+  const { cluster, pins: params } = plan;
+  const approved = { cluster, pins: params };
 
   return {
     ...snapshotSteps(plan),
@@ -31,10 +31,10 @@ export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Pr
           () => step.activities.removeMaster(approved, changeMember),
           abortMeans,
         );
-        if (isGuarded(pins)) await startGuard(plan);
+        if (isGuarded(params)) await startGuard(plan);
         return result;
       },
-      watchdogChanges: isGuarded(pins) ? { fenceOldMachine: approved } : {},
+      watchdogChanges: isGuarded(params) ? { fenceOldMachine: approved } : {},
     },
 
     'record-master': {
@@ -59,7 +59,7 @@ export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Pr
 
     'verify-join': {
       run({ activities, soakMs }) {
-        const others = pins.survivors.map(({ node }) => node);
+        const others = params.survivors.map(({ node }) => node);
         return activities.verifyNewMaster({ ...approved, others, soakMs }, waitsUpTo(soakMs, 12));
       },
     },
@@ -68,9 +68,14 @@ export function joinMachine(plan: Plan<'MasterReplacement', JoinParameters>): Pr
   };
 }
 
-async function startGuard({ cluster, target, pins }: ReplacementPlan): Promise<void> {
-  await startDetached('ReplacedMasterGuard', replacedMasterGuardId(cluster, pins.runId), { cluster, pins }, [
-    `Fence the old machine of ${target} if it returns`,
-    `Watches ${pins.old.entry.address}. Terminate this workflow once that machine is erased.`,
-  ]);
+async function startGuard({ cluster, target, pins: params }: ReplacementPlan): Promise<void> {
+  await startDetached(
+    'ReplacedMasterGuard',
+    replacedMasterGuardId(cluster, params.runId),
+    { cluster, pins: params },
+    [
+      `Fence the old machine of ${target} if it returns`,
+      `Watches ${params.old.entry.address}. Terminate this workflow once that machine is erased.`,
+    ],
+  );
 }

@@ -46,15 +46,15 @@ const findNodeAgain = { from: ['await-new-node'] };
 export function awaitNewMachine(
   plan: Plan<'MasterReplacement', ProvisionParameters>,
 ): Procedure<ProvisionStepId> {
-  const { cluster, target, pins } = plan;
-  const approved = { cluster, pins };
-  const afterAbort = pins.machineSet ? abortMeansWithSet : abortMeans;
+  const { cluster, target, pins: params } = plan;
+  const approved = { cluster, pins: params };
+  const afterAbort = params.machineSet ? abortMeansWithSet : abortMeans;
   /** Set by `await-new-node`, which cannot be skipped. */
   let node!: NamedNode;
   /** The name under which the inventory lists this master. */
-  let recordedName = pins.target.node;
+  let recordedName = params.target.node;
   const isNewName = (name: unknown) =>
-    typeof name === 'string' && !pins.survivors.some((one) => one.node === name);
+    typeof name === 'string' && !params.survivors.some((one) => one.node === name);
 
   return {
     ...snapshotSteps(plan),
@@ -103,7 +103,7 @@ export function awaitNewMachine(
     'record-new-node': {
       async run(step) {
         const machine = { name: node.name, entry: entryOf({ ...approved, node }) };
-        const replacement = { ...pins, target: { node: recordedName }, machine };
+        const replacement = { ...params, target: { node: recordedName }, machine };
         const { unsaved, ...result } = await step.activities.recordMaster({ cluster, pins: replacement });
         recordedName = node.name;
         step.keep('inventory', unsaved);
@@ -113,7 +113,7 @@ export function awaitNewMachine(
       alsoChanges: {
         recordMaster: {
           cluster,
-          pins: { ...pins, target: { node: isNewName }, machine: { name: isNewName, entry: anyValue } },
+          pins: { ...params, target: { node: isNewName }, machine: { name: isNewName, entry: anyValue } },
         },
       },
     },
@@ -125,7 +125,11 @@ export function awaitNewMachine(
           upTo(8),
         );
         if (!needsRevision) return result;
-        const goal = { ...goalOf({ ...approved, node }), runId: pins.runId, cause: 'not-rejoined' as const };
+        const goal = {
+          ...goalOf({ ...approved, node }),
+          runId: params.runId,
+          cause: 'not-rejoined' as const,
+        };
         return await ensureNewRevision(step, { cluster, target: node.name, pins: goal, memory: {} });
       },
       alsoChanges: {

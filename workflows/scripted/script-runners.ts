@@ -35,9 +35,9 @@ function minutesForConditions({ scripts }: ScriptedPlan['pins']): number {
 }
 
 /** For custom runbooks: a master is changed only while the others are healthy. */
-export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRunner {
-  const { runId, scripts, version, masters, parameters, library, actions } = pins;
-  const conditionMinutes = minutesForConditions(pins);
+export function whileHealthy({ cluster, runbook, pins: params }: ScriptedPlan): ScriptRunner {
+  const { runId, scripts, version, masters, parameters, library, actions } = params;
+  const conditionMinutes = minutesForConditions(params);
   const inputOf = ({ name }: Pick<StepContext, 'name'>) => ({
     cluster,
     runbook,
@@ -107,8 +107,8 @@ export function whileHealthy({ cluster, runbook, pins }: ScriptedPlan): ScriptRu
 }
 
 /** For runbooks with `repairsOutage`: nothing waits for the other masters, and a change that does not help is rolled back. */
-export function duringOutage({ cluster, runbook, steps, pins }: ScriptedPlan): ScriptRunner {
-  const { runId, scripts, actions } = pins;
+export function duringOutage({ cluster, runbook, steps, pins: params }: ScriptedPlan): ScriptRunner {
+  const { runId, scripts, actions } = params;
   const verifications = steps.filter(({ script }) => !script);
   /** The masters whose last verification has passed. A rollback would bring their outage back. */
   const repaired = new Set<string>();

@@ -20,8 +20,8 @@ export function StaticPodRevision(input: RecoveryInput): Promise<RecoveryResult>
 const perMasterMs = 10 * 60_000;
 
 /** The steps in order. */
-export function replaceRevision({ cluster, pins }: RevisionPlan): Procedure<RevisionStepId> {
-  const approved = { cluster, pins };
+export function replaceRevision({ cluster, pins: params }: RevisionPlan): Procedure<RevisionStepId> {
+  const approved = { cluster, pins: params };
   return {
     // The activity repeats the safety checks itself, on each attempt that has not made the change yet.
     'force-revision': {
@@ -30,7 +30,7 @@ export function replaceRevision({ cluster, pins }: RevisionPlan): Procedure<Revi
 
     verify: {
       run({ run, activities, soakMs }) {
-        const timeoutMs = pins.masters.length * perMasterMs + soakMs;
+        const timeoutMs = params.masters.length * perMasterMs + soakMs;
         return abortable(run, () =>
           activities.verifyRollout({ ...approved, soakMs, timeoutMs }, waitsUpTo(timeoutMs)),
         );

@@ -35,11 +35,11 @@ const maxReadAttempts = 6;
 /** Waits for the operator, the kubelet or etcd to reach a goal. Throws `NotYetHealthy` after the goal's timeout. */
 export function awaitGoal(
   step: StepContext,
-  { cluster, pins }: MemberChange,
+  { cluster, pins: params }: MemberChange,
   goal: Goal,
 ): Promise<{ proofs: string[] }> {
   return abortable(step.run, () =>
-    step.reads.awaitEtcd({ cluster, pins, soakMs: 0, ...goal }, waitsUpTo(goal.timeoutMs)),
+    step.reads.awaitEtcd({ cluster, pins: params, soakMs: 0, ...goal }, waitsUpTo(goal.timeoutMs)),
   );
 }
 
@@ -65,8 +65,14 @@ export async function ensureNewRevision(step: StepContext, change: MemberChange)
   return { changed: true, sentence };
 }
 
-/** The changes that force a revision. Of its `pins`, `forceRedeployment` uses only the run's ID. */
-export function revisionChanges({ cluster, pins }: { cluster: string; pins: { runId: string } }): Changes {
+/** The changes that force a revision. Of the plan parameters, `forceRedeployment` uses only the run's ID. */
+export function revisionChanges({
+  cluster,
+  pins: params,
+}: {
+  cluster: string;
+  pins: { runId: string };
+}): Changes {
   const lease = {
     target: 'etcd-unsafe-override',
     id: anyValue,
@@ -75,7 +81,7 @@ export function revisionChanges({ cluster, pins }: { cluster: string; pins: { ru
   } as const;
   return {
     setLease: { cluster, lease },
-    forceRedeployment: { cluster, pins: (value) => fieldsOf(value)?.['runId'] === pins.runId },
+    forceRedeployment: { cluster, pins: (value) => fieldsOf(value)?.['runId'] === params.runId },
   };
 }
 
@@ -166,11 +172,11 @@ async function requestRevision(
  * This is the step's second action. If a pause blocks its first attempt, the step must not be reported as not started,
  * because the first action already ran.
  */
-async function forceRedeployment(step: StepContext, { cluster, pins }: MemberChange): Promise<void> {
+async function forceRedeployment(step: StepContext, { cluster, pins: params }: MemberChange): Promise<void> {
   try {
     // This may follow a wait. The operator's quorum guard, or the recheck for its override, decides whether it is safe.
     const options = { note: 'request a new revision', recheck: undefined };
-    await step.activities.forceRedeployment({ cluster, pins }, options);
+    await step.activities.forceRedeployment({ cluster, pins: params }, options);
   } catch (error) {
     const { type, message, notStarted } = describeFailure(error);
     throw notStarted ? stepFailure(message, type) : error;

@@ -27,28 +27,28 @@ const copyOptions: StepOptions = { startToCloseTimeout: '135m', scheduleToCloseT
 /** Takes a snapshot and copies it off the cluster, before a member is changed. */
 export function snapshotSteps({
   cluster,
-  pins,
+  pins: params,
 }: Plan<string, MemberParameters>): Procedure<'snapshot' | 'copy-off-node'> {
   let snapshot: SnapshotTaken | undefined;
   return {
     snapshot: {
       async run(step) {
         // The plan records the data directory of the target only.
-        step.keep('snapshot', partialSnapshotNote(pins, platformOf(pins).layout.fixedDataDirectory));
+        step.keep('snapshot', partialSnapshotNote(params, platformOf(params).layout.fixedDataDirectory));
         try {
-          const taken = await step.activities.takeSnapshot({ cluster, pins }, snapshotOptions);
+          const taken = await step.activities.takeSnapshot({ cluster, pins: params }, snapshotOptions);
           const { changed, sentence, path, sha256, bytes, revision } = taken;
           snapshot = { path, sha256, bytes, revision };
           step.keep(
             'snapshot',
-            snapshotNote(pins, path, `revision ${revision}, ${bytes} bytes, SHA-256 ${sha256}`),
+            snapshotNote(params, path, `revision ${revision}, ${bytes} bytes, SHA-256 ${sha256}`),
           );
           return { changed, sentence };
         } catch (error) {
           const { type, message } = describeFailure(error);
           if (type !== 'SnapshotNotVerified') throw error;
           // No member is changed without a valid snapshot.
-          throw withdrawPlan(step.run, refuseUnverifiedSnapshot(pins, message), message);
+          throw withdrawPlan(step.run, refuseUnverifiedSnapshot(params, message), message);
         }
       },
     },
@@ -56,14 +56,14 @@ export function snapshotSteps({
       async run(step) {
         if (!snapshot) throw stepFailure('this run has not taken a snapshot yet');
         const { path, changed, sentence } = await step.activities.copySnapshot(
-          { cluster, pins, snapshot },
+          { cluster, pins: params, snapshot },
           copyOptions,
         );
-        step.keep('copy', copyNote(pins, path));
+        step.keep('copy', copyNote(params, path));
         return { changed, sentence };
       },
       // The node sends only this run's snapshot, and only if it has the given hash.
-      alsoChanges: { copySnapshot: { cluster, pins, snapshot: anyValue } },
+      alsoChanges: { copySnapshot: { cluster, pins: params, snapshot: anyValue } },
       // If the snapshot is missing or has changed, a new one is needed.
       retryFrom: { from: ['snapshot'], after: ['PreconditionFailed'] },
     },

@@ -30,18 +30,18 @@ import { watchOptions } from './watch-options.ts';
 export async function OldMemberGuard(input: QuorumActivityInput & { watch?: GuardState }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
     throw badRequest('This workflow is started only by EtcdQuorumRestore.');
-  const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
+  const { cluster, pins: params, watch = { silent: joiningLater(params), fenced: [], told: [] } } = input;
   setHandler(guardStateQuery, () => watch, { description: 'The masters that have not rejoined, as JSON.' });
   setHandler(defineSignal<[unknown]>(masterReplacedSignalName), (node) => forget(watch, node), {
     description: 'Stops waiting for a master that was replaced.',
   });
   while (!isOver(watch)) {
     if (workflowInfo().continueAsNewSuggested)
-      return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
+      return continueAsNew<typeof OldMemberGuard>({ cluster, pins: params, watch });
     show(watch);
     try {
-      if (watch.silent.length > 0) await fenceReturnedMasters({ cluster, pins }, watch);
-      if (watch.fenced.length > 0) await admit({ cluster, pins }, watch);
+      if (watch.silent.length > 0) await fenceReturnedMasters({ cluster, pins: params }, watch);
+      if (watch.fenced.length > 0) await admit({ cluster, pins: params }, watch);
     } catch (error) {
       if (isCancellation(error)) throw error;
       show(watch, `Retrying after an error: ${describeFailure(error).message}`);

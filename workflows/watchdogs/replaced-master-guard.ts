@@ -16,12 +16,12 @@ import { watchOptions } from './watch-options.ts';
 export async function ReplacedMasterGuard(input: ReplacementInput & { untilMs?: number }): Promise<string> {
   if (!fieldsOf(fieldsOf(fieldsOf(input)?.['pins'])?.['old']))
     throw badRequest('This workflow is started only by MasterReplacement.');
-  const { cluster, pins, untilMs = Date.now() + guardDays * dayMs } = input;
+  const { cluster, pins: params, untilMs = Date.now() + guardDays * dayMs } = input;
   while (Date.now() < untilMs) {
     if (workflowInfo().continueAsNewSuggested)
-      return continueAsNew<typeof ReplacedMasterGuard>({ cluster, pins, untilMs });
+      return continueAsNew<typeof ReplacedMasterGuard>({ cluster, pins: params, untilMs });
     try {
-      const result = await watch({ cluster, pins });
+      const result = await watch({ cluster, pins: params });
       if (result !== undefined) return result;
     } catch (error) {
       if (isCancellation(error)) throw error;

@@ -71,7 +71,7 @@ export function resultOf(node: string, values: Values): RollbackResult {
 /** Also creates the directories without which the kubelet would not start the pods in `manifests`. */
 export async function installFiles(
   access: NodeAccess,
-  pins: MachineParameters,
+  params: MachineParameters,
   files: Files,
   manifests = files,
 ): Promise<RollbackResult> {
@@ -81,7 +81,7 @@ export async function installFiles(
   const tar = await packFiles(new Map([...directories, ...files]));
   const upload = () => Readable.from([tar]);
   return resultOf(
-    pins.machine.name,
-    await runOnMachine(access, pins, ['install-files.sh', 'run', hash('sha256', tar)], { upload }),
+    params.machine.name,
+    await runOnMachine(access, params, ['install-files.sh', 'run', hash('sha256', tar)], { upload }),
   );
 }

@@ -19,8 +19,8 @@ const VERIFY_MS = 10 * 60_000;
 /** Shared by MasterReplacement and ControlPlaneRebuild. */
 export function createNewMachineActivities(registry: ClusterRegistry) {
   return {
-    removeInstalledFiles: bindToMachine(registry)(async (access, { pins }: MachineInput) =>
-      resultOf(pins.machine.name, await runOnMachine(access, pins, ['install-files.sh', 'rollback'])),
+    removeInstalledFiles: bindToMachine(registry)(async (access, { pins: params }: MachineInput) =>
+      resultOf(params.machine.name, await runOnMachine(access, params, ['install-files.sh', 'rollback'])),
     ),
     verifyNewMaster: (input: VerifyInput) =>
       withCluster(registry, { cluster: input.cluster, nodes: input.others }, (access) => {
@@ -32,8 +32,11 @@ export function createNewMachineActivities(registry: ClusterRegistry) {
 
 export type NewMachineActivities = ReturnType<typeof createNewMachineActivities>;
 
-async function verify({ cluster, transport, signal }: ClusterAccess, { pins, others, soakMs }: VerifyInput) {
-  const { name } = pins.machine;
+async function verify(
+  { cluster, transport, signal }: ClusterAccess,
+  { pins: params, others, soakMs }: VerifyInput,
+) {
+  const { name } = params.machine;
   const masters = Object.fromEntries(
     Object.entries(cluster.masters).filter(([node]) => [name, ...others].includes(node)),
   );

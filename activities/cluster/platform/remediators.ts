@@ -117,14 +117,16 @@ function pathOf({ kind, namespace, name }: RemediatorRef): string {
 export function createRemediatorActivities(registry: ClusterRegistry) {
   const onCluster = bindToCluster(registry);
   return {
-    pauseRemediators: onCluster((session, { cluster, pins }: PauseInput) =>
+    pauseRemediators: onCluster((session, { cluster, pins: params }: PauseInput) =>
       pauseRemediators(
         session,
-        pins,
+        params,
         async (run) =>
           session.cluster.session?.hasRunEnded?.(run) === true || (await isRecoveryOver(cluster, run)),
       ),
     ),
-    resumeRemediators: onCluster((session, { pins }: PauseInput) => resumeRemediators(session, pins)),
+    resumeRemediators: onCluster((session, { pins: params }: PauseInput) =>
+      resumeRemediators(session, params),
+    ),
   };
 }

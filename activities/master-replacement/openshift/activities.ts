@@ -49,15 +49,15 @@ export function createProvisionActivities(registry: ClusterRegistry) {
     isOldMachineDeleted: onCluster(isOldMachineDeleted),
     deleteOldMachine: onMasters(deleteOldMachine),
     removeEtcdHook: onMasters(removeEtcdHook),
-    awaitOldNodeGone: onCluster((access, { pins, timeoutMs }: WaitInput) =>
-      awaitProgress(access, (registered) => checkOldNodeGone(registered, pins), timeoutMs),
+    awaitOldNodeGone: onCluster((access, { pins: params, timeoutMs }: WaitInput) =>
+      awaitProgress(access, (registered) => checkOldNodeGone(registered, params), timeoutMs),
     ),
-    retireOldNode: onCluster(async (access, { cluster, pins }: ProvisionInput) => {
-      await releaseFromGuards(cluster, pins.target.node);
-      return await deleteUnusedSecrets(access, pins.target.node);
+    retireOldNode: onCluster(async (access, { cluster, pins: params }: ProvisionInput) => {
+      await releaseFromGuards(cluster, params.target.node);
+      return await deleteUnusedSecrets(access, params.target.node);
     }),
-    awaitNewNode: onCluster((access, { pins, timeoutMs }: WaitInput) =>
-      awaitProgress(access, (registered) => checkNewNode(registered, pins), timeoutMs),
+    awaitNewNode: onCluster((access, { pins: params, timeoutMs }: WaitInput) =>
+      awaitProgress(access, (registered) => checkNewNode(registered, params), timeoutMs),
     ),
     prepareNewMember: onCluster(prepareNewMember),
     verifyNewMember: onCluster((access, { soakMs, timeoutMs, ...input }: NewNodeInput & SoakTimes) =>
@@ -136,9 +136,12 @@ async function prepareNewMember(
 }
 
 /** Works even if this worker's inventory still lists the old master. */
-function observeWithoutLogin(access: ClusterAccess, { pins, node: { name, internalIps } }: NewNodeInput) {
+function observeWithoutLogin(
+  access: ClusterAccess,
+  { pins: params, node: { name, internalIps } }: NewNodeInput,
+) {
   const masters = {
-    ...Object.fromEntries(pins.survivors.map(({ node }) => [node, masterOf(access.cluster, node)])),
+    ...Object.fromEntries(params.survivors.map(({ node }) => [node, masterOf(access.cluster, node)])),
     [name]: { address: internalIps[0] ?? '' },
   };
   const silent = { masters: { [name]: unknown('its host key is not confirmed', `ssh ${name}`) } };

@@ -15,21 +15,24 @@ import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { readRegistered } from './inspect.ts';
 
 /** Whether the old Machine is being deleted or is gone, regardless of who deleted it. */
-export async function isOldMachineDeleted(access: ClusterAccess, { pins }: ProvisionInput): Promise<boolean> {
-  const { machine } = await readOld(access, pins);
+export async function isOldMachineDeleted(
+  access: ClusterAccess,
+  { pins: params }: ProvisionInput,
+): Promise<boolean> {
+  const { machine } = await readOld(access, params);
   return machine?.isDeleting ?? true;
 }
 
 export async function deleteOldMachine(
   access: ClusterAccess,
-  { pins }: ProvisionInput,
+  { pins: params }: ProvisionInput,
 ): Promise<ActivityResult> {
-  const { machine, isReady } = await readOld(access, pins);
+  const { machine, isReady } = await readOld(access, params);
   const changed =
-    machine?.isDeleting === false && (await change(access, pins, { machine, isReady }, 'delete'));
+    machine?.isDeleting === false && (await change(access, params, { machine, isReady }, 'delete'));
   return {
     changed,
-    sentence: `the Machine of ${pins.target.node} ${changed ? 'was' : 'was already'} deleted`,
+    sentence: `the Machine of ${params.target.node} ${changed ? 'was' : 'was already'} deleted`,
   };
 }
 
@@ -39,12 +42,12 @@ export async function deleteOldMachine(
  */
 export async function removeEtcdHook(
   access: ClusterAccess,
-  { pins }: ProvisionInput,
+  { pins: params }: ProvisionInput,
 ): Promise<ActivityResult> {
-  const { machine, isReady } = await readOld(access, pins);
+  const { machine, isReady } = await readOld(access, params);
   const changed =
-    machine?.hasEtcdHook === true && (await change(access, pins, { machine, isReady }, 'remove-hook'));
-  const sentence = `the etcd hook ${changed ? 'was' : 'was already'} removed from the Machine of ${pins.target.node}`;
+    machine?.hasEtcdHook === true && (await change(access, params, { machine, isReady }, 'remove-hook'));
+  const sentence = `the etcd hook ${changed ? 'was' : 'was already'} removed from the Machine of ${params.target.node}`;
   return { changed, sentence };
 }
 
@@ -61,18 +64,18 @@ async function readOld(access: ClusterAccess, { oldMachine }: ProvisionParameter
 /** Both changes lead to the destruction of the instance, so each first proves that the master is still dead. */
 async function change(
   access: ClusterAccess,
-  pins: ProvisionParameters,
+  params: ProvisionParameters,
   { machine, isReady }: { machine: MasterMachine; isReady: boolean },
   how: 'delete' | 'remove-hook',
 ): Promise<boolean> {
   if (isReady) throw failure('PreconditionFailed', `the Node of Machine ${machine.name} is Ready again`);
-  const doubt = findMemberDoubt(await readAllMembers(access, pins), pins, machine);
+  const doubt = findMemberDoubt(await readAllMembers(access, params), params, machine);
   if (doubt)
     throw failure(
       doubt.kind === 'listed' ? 'PreconditionFailed' : 'MembershipUnclear',
       `Machine ${machine.name} may have an etcd member: ${doubt.because}`,
     );
   const command: Command = ['change-machine.sh', how, machine.name, machine.uid];
-  const { changed } = await runScript(access, pins.executor.node, command, 60_000, pins.runId);
+  const { changed } = await runScript(access, params.executor.node, command, 60_000, params.runId);
   return changed === 'yes';
 }

@@ -42,8 +42,8 @@ export function provisionObservationOf(
 /** MasterReplacement on OpenShift. The simulated person acts at once, and reuses the name and address. */
 export function simulatedProvisioning(load: () => EtcdModel, clock: () => Date): ProvisionActivities {
   const observe = () => etcdObservationOf(load(), clock());
-  const oldMachineOf = ({ pins }: ProvisionInput) =>
-    load().model.machineSet?.machines.find(({ uid }) => uid === pins.oldMachine?.uid);
+  const oldMachineOf = ({ pins: params }: ProvisionInput) =>
+    load().model.machineSet?.machines.find(({ uid }) => uid === params.oldMachine?.uid);
   return {
     isOldMachineDeleted: async (input) => oldMachineOf(input)?.isDeleting ?? true,
     async deleteOldMachine(input) {
@@ -58,11 +58,11 @@ export function simulatedProvisioning(load: () => EtcdModel, clock: () => Date):
       machine.hasEtcdHook = false;
       return change(load(), `remove hook of ${machine.name}`, `Removed the etcd hook from ${machine.name}.`);
     },
-    async awaitOldNodeGone({ pins }) {
+    async awaitOldNodeGone({ pins: params }) {
       const { machineSet } = load().model;
       if (!machineSet) return true;
       finishDeletions(machineSet);
-      return outcomeOf(checkOldNodeGone({ nodes: [], machines: machineSet.machines }, pins));
+      return outcomeOf(checkOldNodeGone({ nodes: [], machines: machineSet.machines }, params));
     },
     async retireOldNode({ pins: { target } }) {
       const master = etcdMasterIn(load(), target.node);
@@ -70,14 +70,14 @@ export function simulatedProvisioning(load: () => EtcdModel, clock: () => Date):
       master.secrets = '';
       return change(load(), `delete secrets of ${target.node}`, `Deleted the Secrets of ${target.node}.`);
     },
-    async awaitNewNode({ pins }) {
-      const [cluster, name] = [load(), pins.target.node];
+    async awaitNewNode({ pins: params }) {
+      const [cluster, name] = [load(), params.target.node];
       const { machineSet } = cluster.model;
       if (machineSet) {
         finishDeletions(machineSet);
         createMissingMachine(cluster, machineSet, name);
         const { registered } = provisionObservationOf(observe(), cluster);
-        return outcomeOf(checkNewNode(knownValue(registered), pins));
+        return outcomeOf(checkNewNode(knownValue(registered), params));
       }
       if (etcdMasterIn(cluster, name).stopped) startNewMaster(cluster, name);
       return { name, ...knownValue(etcdMaster(observe(), name).node) };

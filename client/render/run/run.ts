@@ -152,13 +152,13 @@ function describeWait({ until }: Wait, now: number): string {
 function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
   if (outcome.status === 'refused') return renderRefusal(state, view);
   const { now, style, hidesReport } = view;
-  const { owed, handOver, status } = outcome;
+  const { owed, handOver: nextStep, status } = outcome;
   const approvers = status === 'terminated' && approvedBy(state);
   const lines = [wrap(withLocalTimes(endOf(state), now)), ''];
   if (approvers) lines.push(labeled('Approvers', approvers, style));
   if (status !== 'healed') lines.push(labeled('Done', doneOf(state) ?? '', style));
   if (owed) lines.push(labeled('Follow-up', `${asSentence(owed.what)} Tracked by ${owed.keptBy}.`, style));
-  if (handOver !== undefined) lines.push(labeled('Next', handOver, style));
+  if (nextStep !== undefined) lines.push(labeled('Next', nextStep, style));
   if (!hidesReport) lines.push(labeled('Report', '', style, [`cpr report ${state.cluster}`]));
   return lines.join('\n').trimEnd();
 }
@@ -167,13 +167,13 @@ function renderOutcome(state: RunState, outcome: Outcome, view: View): string {
 export function renderRefusal(state: RunState, { wide, style }: Pick<View, 'wide' | 'style'>): string {
   const { cluster, outcome } = state;
   if (!outcome) return '';
-  const { reason, sentence, handOver = '', evidence } = outcome;
+  const { reason, sentence, handOver: nextStep = '', evidence } = outcome;
   const explained = reason === undefined ? [] : [`cpr explain ${reason}`];
   const why = wrap(`${mayHaveMadeChanges(state) ? 'Stopped' : 'Refused'}: ${afterColon(sentence)}`);
   const found = wide
     ? ['', ...evidence.map(({ fact, source }) => wrap(`${fact} [${source}]`, '    ', PAGE_WIDTH, '  - '))]
     : [labeled('Evidence', '', style, [`cpr status ${cluster} -o wide`])];
-  return [why, '', labeled('Next', withoutReference(handOver), style, explained), ...found].join('\n');
+  return [why, '', labeled('Next', withoutReference(nextStep), style, explained), ...found].join('\n');
 }
 
 /** Lowercases the first letter, unless the first word is a name. */

@@ -80,9 +80,9 @@ async function errorOf(
   try {
     const { outcome } = await gateway.result(run);
     if (succeeded.includes(outcome.status)) return undefined;
-    const { reason = outcome.status, sentence, handOver = adviceOf(outcome.status) } = outcome;
+    const { reason = outcome.status, sentence, handOver: nextStep = adviceOf(outcome.status) } = outcome;
     const code = outcome.status === 'terminated' ? 'InternalServerError' : reason;
-    return { code, message: handOver === undefined ? sentence : `${sentence} ${handOver}`, target };
+    return { code, message: nextStep === undefined ? sentence : `${sentence} ${nextStep}`, target };
   } catch (error) {
     // Temporal is not responding, which implies nothing about the run.
     if (run.status === 'COMPLETED') throw error;

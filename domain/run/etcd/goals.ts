@@ -16,11 +16,11 @@ type CertifiedMaster = Pick<EtcdMaster, 'name' | 'node' | 'certificates'>;
 /** Requires a revision newer than `after` and, if planned, certificates for the node's current addresses. */
 export function missingForRevision(
   { operator, target }: { operator: Reading<EtcdOperator>; target: CertifiedMaster },
-  { after, pins, at }: { after: number; pins: GoalParameters; at: string },
+  { after, pins: params, at }: { after: number; pins: GoalParameters; at: string },
 ): string[] {
   return [
     ...notNewer(operator, after),
-    ...(pins.certificates.cure === 'none' ? [] : staleCertificates(target, at)),
+    ...(params.certificates.cure === 'none' ? [] : staleCertificates(target, at)),
   ];
 }
 

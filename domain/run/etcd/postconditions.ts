@@ -28,27 +28,27 @@ export interface DataHash {
 export function verifyEtcdRecovered(
   seen: EtcdObservation,
   hashes: DataHash[],
-  { pins, raftGapAtMost }: { pins: GoalParameters; raftGapAtMost: number },
+  { pins: params, raftGapAtMost }: { pins: GoalParameters; raftGapAtMost: number },
 ): VerificationResult {
-  const observation = withoutDeferred(seen, pins);
+  const observation = withoutDeferred(seen, params);
   const assessment = assess(observation);
 
   return evaluatePostconditions([
     { claim: 'all required data was read', fault: unreadFault(observation) },
-    { claim: `this is cluster ${pins.clusterId}`, fault: clusterFault(assessment, pins) },
+    { claim: `this is cluster ${params.clusterId}`, fault: clusterFault(assessment, params) },
     {
       claim: `there are ${observation.masters.length} voters and no other members`,
       fault: votersFault(assessment),
     },
     { claim: 'every member is healthy and reachable from all the others', fault: healthFault(assessment) },
-    { claim: memberClaim(pins), fault: memberFault(assessment, pins) },
+    { claim: memberClaim(params), fault: memberFault(assessment, params) },
     {
       claim: 'there is one leader, one term, and little replication lag',
       fault: raftFault(assessment, raftGapAtMost),
     },
     { claim: 'there are no alarms', fault: alarmFault(observation) },
     { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
-    ...platformPostconditions(observation)(assessment, pins),
+    ...platformPostconditions(observation)(assessment, params),
   ]);
 }
 

@@ -32,7 +32,7 @@ export function buildPlan(definition: ScriptedDefinition, input: PlanInput): Scr
   const { problem, plan, impact, afterwards } = summary({ nodes, observation, parameters });
   requireStrings('the problem, plan and impact of the summary', [problem, plan, impact]);
   const actions: Record<string, PlannedAction> = {};
-  const pins = {
+  const params = {
     runId,
     scripts,
     ...onPlatform(observation),
@@ -54,7 +54,12 @@ export function buildPlan(definition: ScriptedDefinition, input: PlanInput): Scr
       : ({ id: 'verify', verifies: true } as const);
     // A built-in runbook's arguments are not shown, because its list of changes already describes their effect.
     const shown = repairsOutage ? { title: action.title } : action;
-    return planStep({ ...kind, text: () => textOf(placement, shown, input) }, { pins }, master.name, key);
+    return planStep(
+      { ...kind, text: () => textOf(placement, shown, input) },
+      { pins: params },
+      master.name,
+      key,
+    );
   });
   const firstIrreversible = planned.find(({ risk }) => risk === 'irreversible');
   if (firstIrreversible) firstIrreversible.pointOfNoReturn = true;
@@ -70,7 +75,7 @@ export function buildPlan(definition: ScriptedDefinition, input: PlanInput): Scr
       `The scripts' logs and files stay in /var/lib/cpr-runbooks/${runId} on ${listOf(nodes)} until you delete them.`,
     ],
     // A custom runbook is given only its own scripts and their runners.
-    pins: repairsOutage ? { ...pins, scripts: pinScripts(scripts, used) } : pins,
+    pins: repairsOutage ? { ...params, scripts: pinScripts(scripts, used) } : params,
   };
 }
 

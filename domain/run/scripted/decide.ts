@@ -86,8 +86,8 @@ function checkApplicable(
   return refuseRequest(because, 'Start it again without `--node`.');
 }
 
-function refuseRequest(because: string, handOver: string): Refuse {
-  return { ...refuse('RunbookNotApplicable', because, []), handOver };
+function refuseRequest(because: string, nextStep: string): Refuse {
+  return { ...refuse('RunbookNotApplicable', because, []), handOver: nextStep };
 }
 
 function selectMasters(

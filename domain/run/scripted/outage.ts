@@ -7,7 +7,7 @@ import type { Refuse } from '../verdict.ts';
 import { decideScripted, scriptedRefusals } from './decide.ts';
 import type { ScriptedDefinition } from './definition.ts';
 import type { PlannedAction } from './plan.ts';
-import { handOverOf, scriptedRunbook, type ScriptedRunbook, scriptedSteps } from './runbook.ts';
+import { nextStepOf, scriptedRunbook, type ScriptedRunbook, scriptedSteps } from './runbook.ts';
 
 export interface RepairScriptInput extends RunRef {
   action: PlannedAction;
@@ -89,6 +89,6 @@ export function outageRunbook(definition: ScriptedDefinition): ScriptedRunbook {
       return refuse('RunbookNotApplicable', because, []);
     },
     steps,
-    achieved: (plan) => ({ sentence: `${name} is complete on ${plan.target}.`, ...handOverOf(plan) }),
+    achieved: (plan) => ({ sentence: `${name} is complete on ${plan.target}.`, ...nextStepOf(plan) }),
   };
 }

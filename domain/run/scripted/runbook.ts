@@ -14,7 +14,10 @@ export function scriptedSteps(
   script: StepDetails,
   verification: StepDetails,
 ): StepDescription<ScriptedPlan>[] {
-  const common = { each: true, title: ({ pins }: ScriptedPlan, name: string) => pins.actions[name]!.title };
+  const common = {
+    each: true,
+    title: ({ pins: params }: ScriptedPlan, name: string) => params.actions[name]!.title,
+  };
   return [
     { ...common, ...script, id: 'run' },
     { ...common, ...verification, id: 'verify', verifies: true },
@@ -55,14 +58,14 @@ export function scriptedRunbook(name: string): ScriptedRunbook {
     },
     achieved: (plan) => ({
       sentence: `${name} is complete on ${plan.target}, and its verification passed.`,
-      ...handOverOf(plan),
+      ...nextStepOf(plan),
     }),
     changedParameters: ({ pins: before }, { pins: after }) =>
       before.version === after.version ? [] : [`the code of ${name} changed`],
   };
 }
 
-export function handOverOf({ pins: { summary } }: ScriptedPlan): Pick<PlanResult, 'handOver'> {
+export function nextStepOf({ pins: { summary } }: ScriptedPlan): Pick<PlanResult, 'handOver'> {
   return summary.afterwards ? { handOver: sentenceCase(summary.afterwards) } : {};
 }
 

@@ -17,10 +17,10 @@ interface PausingText<F extends PausingPlanInput> {
 
 /** Two steps that wrap a runbook's own: they pause and later resume anything that might reboot or replace a master. */
 export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume }: PausingText<F>) {
-  const needed = ({ pins }: F) => (pins.remediators ?? []).length > 0;
+  const needed = ({ pins: params }: F) => (params.remediators ?? []).length > 0;
   const pauseRemediators: Step<F, 'pause-remediators'> = {
     id: 'pause-remediators',
-    title: ({ pins }) => `Pause ${kindsOf(pins.remediators)}`,
+    title: ({ pins: params }) => `Pause ${kindsOf(params.remediators)}`,
     when: needed,
     text: (input) => ({
       ...pause(input),
@@ -33,7 +33,7 @@ export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume
   };
   const resumeRemediators: Step<F, 'resume-remediators'> = {
     id: 'resume-remediators',
-    title: ({ pins }) => `Resume ${kindsOf(pins.remediators)}`,
+    title: ({ pins: params }) => `Resume ${kindsOf(params.remediators)}`,
     when: needed,
     text: (input) => ({
       ...resume(input),

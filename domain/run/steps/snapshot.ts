@@ -56,7 +56,7 @@ export function snapshotNote(
 export const snapshot: Step<{ pins: MemberParameters }, 'snapshot'> = {
   id: 'snapshot',
   title: 'Take an etcd snapshot',
-  text: ({ pins }) => snapshotText(pins, 'the whole cluster', 'when the snapshot was started'),
+  text: ({ pins: params }) => snapshotText(params, 'the whole cluster', 'when the snapshot was started'),
   script: etcdScripts.always.snapshot,
   advice: ({ pins: { executor } }) =>
     `Check that etcd on ${executor.node} responds and has enough disk space, then retry. Only this run’s snapshot directory has been changed.`,

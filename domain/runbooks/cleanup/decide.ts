@@ -179,7 +179,7 @@ function healthRefusal(observation: Observation, evidence: Evidence[]): Refuse |
 }
 
 function planCleanup(found: CleanupPlanInput): CleanupPlan {
-  const { cluster, because, onNode, stays, pins } = found;
+  const { cluster, because, onNode, stays, pins: params } = found;
   const target = onNode?.node ?? cluster;
   return {
     runbook: 'Cleanup',
@@ -189,7 +189,7 @@ function planCleanup(found: CleanupPlanInput): CleanupPlan {
     steps: planSteps(cleanupSteps, found, target),
     proof: successCriteria(found),
     residualRisk: [...(onNode ? describeKeptFiles(onNode) : []), ...stays],
-    pins,
+    pins: params,
   };
 }
 

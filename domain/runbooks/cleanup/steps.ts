@@ -15,10 +15,10 @@ type CleanupStep = Step<CleanupPlanInput, CleanupStepId>;
 
 const revertOverride: CleanupStep = {
   id: 'lease',
-  each: ({ pins }) => pins.leases.map(({ lease }) => lease.target),
+  each: ({ pins: params }) => params.leases.map(({ lease }) => lease.target),
   title: (_, target) => `Revert the override ${target}`,
-  text: ({ cluster, pins }, name) => {
-    const { lease, back } = findOverride(pins, name)!;
+  text: ({ cluster, pins: params }, name) => {
+    const { lease, back } = findOverride(params, name)!;
     const { target, id, owner, deadline } = lease;
     const { object, parent, key, value, meaning } = overrideTargets[target];
     const holder = `${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)})`;
@@ -50,8 +50,8 @@ export function findOverride({ leases }: CleanupParameters, target: string): Lef
 
 const resumeRemediators: CleanupStep = {
   id: 'resume-remediators',
-  title: ({ pins }) => `Resume ${kindsOf(pins.pauses)}`,
-  when: ({ pins }) => pins.pauses !== undefined,
+  title: ({ pins: params }) => `Resume ${kindsOf(params.pauses)}`,
+  when: ({ pins: params }) => params.pauses !== undefined,
   text: ({ cluster, pins: { pauses = [] } }) => ({
     sentence: `Resume health checks that finished runs left paused on ${cluster}`,
     target: cluster,
@@ -69,11 +69,11 @@ const resumeRemediators: CleanupStep = {
 /** For an aborted run that did not finish its rollback. */
 const restoreBootstrap: CleanupStep = {
   id: 'bootstrap',
-  title: ({ pins }) =>
-    pins.bootstrap?.aborted
+  title: ({ pins: params }) =>
+    params.bootstrap?.aborted
       ? 'Restore the previous bootstrap kubeconfig'
       : 'Replace the temporary bootstrap credential',
-  when: ({ pins }) => pins.bootstrap?.aborted === true,
+  when: ({ pins: params }) => params.bootstrap?.aborted === true,
   text: (found) => {
     const { runId = '' } = found.pins.bootstrap ?? {};
     return {
@@ -87,7 +87,7 @@ const restoreBootstrap: CleanupStep = {
 
 const replaceBootstrap: CleanupStep = {
   ...restoreBootstrap,
-  when: ({ pins }) => pins.bootstrap?.aborted === false,
+  when: ({ pins: params }) => params.bootstrap?.aborted === false,
   text: (found) => {
     const { server = '', caSha256 = '' } = found.pins.bootstrap ?? {};
     return {
@@ -149,10 +149,10 @@ function nodeOf({ onNode }: CleanupPlanInput): string {
 const verify: CleanupStep = {
   id: 'verify',
   title: 'Verify that no leftovers remain',
-  text: ({ cluster, onNode, pins }) =>
+  text: ({ cluster, onNode, pins: params }) =>
     onNode === undefined
       ? {
-          sentence: `Verify that no leftovers remain on ${cluster} from ${describeLeftovers(pins)}`,
+          sentence: `Verify that no leftovers remain on ${cluster} from ${describeLeftovers(params)}`,
           proof: 'the objects in the plan are read again and no longer reference a finished run',
         }
       : {

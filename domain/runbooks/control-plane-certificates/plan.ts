@@ -20,12 +20,12 @@ interface Surroundings {
 }
 
 export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings): RenewalPlan {
-  const { cluster, pins } = input;
+  const { cluster, pins: params } = input;
   return {
     runbook: 'ControlPlaneCertificates',
     cluster,
     target: cluster,
-    because: problemOf(pins, surroundings),
+    because: problemOf(params, surroundings),
     steps: planSteps(renewalSteps, input, cluster),
     proof: [
       'etcd and the API server present the certificates on disk, and these are valid',
@@ -34,28 +34,28 @@ export function planRenewal(input: RenewalPlanInput, surroundings: Surroundings)
       'a controller acts: the garbage collector deletes a test object',
     ],
     residualRisk: [
-      `Until the last restart: ${impacts[pins.mode]}`,
+      `Until the last restart: ${impacts[params.mode]}`,
       ...endingCas(surroundings),
-      ...leftOut(pins, surroundings),
-      ...(pins.masters.some(({ kubelet }) => kubelet)
+      ...leftOut(params, surroundings),
+      ...(params.masters.some(({ kubelet }) => kubelet)
         ? [
             'The kubelets on worker nodes are not changed. Run `cpr diagnose` to see whether theirs have expired too.',
           ]
         : []),
-      ...(pins.ownTokenExpired ? [tokenAdvice(cluster)] : []),
+      ...(params.ownTokenExpired ? [tokenAdvice(cluster)] : []),
       'Copies of admin.conf and super-admin.conf, such as ~/.kube/config, keep the old certificate. They stop working when it expires, and cannot be revoked before then.',
       "The new certificates are valid for one year, kubeadm's default, even if the cluster configures another period.",
-      `${renewalDirectory(pins.runId)} on ${namesOf(pins)} contains the old private keys, and stays until you delete it.`,
+      `${renewalDirectory(params.runId)} on ${namesOf(params)} contains the old private keys, and stays until you delete it.`,
     ],
-    pins,
+    pins: params,
   };
 }
 
-function problemOf(pins: RenewalParameters, { reached, nowMs }: Surroundings): string {
-  if (pins.mode === 'urgent')
-    return `Certificates on ${namesOf(pins)} have expired, expire within a day or are missing, and nothing renews them automatically.`;
+function problemOf(params: RenewalParameters, { reached, nowMs }: Surroundings): string {
+  if (params.mode === 'urgent')
+    return `Certificates on ${namesOf(params)} have expired, expire within a day or are missing, and nothing renews them automatically.`;
   const renewed = reached.filter((master) => onlyNeedsRestart(master, nowMs)).map(({ name }) => name);
-  const due = pins.masters.map(({ node }) => node).filter((node) => !renewed.includes(node));
+  const due = params.masters.map(({ node }) => node).filter((node) => !renewed.includes(node));
   return [
     renewed.length > 0 &&
       `Certificates on ${listOf(renewed)} were renewed, but the control plane has not restarted to load them.`,
@@ -111,41 +111,41 @@ function namesOf({ masters }: Pick<RenewalParameters, 'masters'>): string {
   return listOf(masters.map(({ node }) => node));
 }
 
-export function summaryOfRenewal({ because, pins }: RenewalPlan) {
-  const inTurn = pins.masters.length > 1 ? ' one master at a time' : '';
+export function summaryOfRenewal({ because, pins: params }: RenewalPlan) {
+  const inTurn = params.masters.length > 1 ? ' one master at a time' : '';
   return {
     title:
-      pins.mode === 'urgent'
+      params.mode === 'urgent'
         ? 'control plane certificates expired'
         : 'control plane certificates had to be replaced',
     problem: because,
     plan: `Back up the certificates, renew them, and restart the control plane${inTurn}.`,
-    done: `Renewed the certificates and restarted the control plane on ${namesOf(pins)}.`,
+    done: `Renewed the certificates and restarted the control plane on ${namesOf(params)}.`,
     impact: [
-      impacts[pins.mode],
-      ...otherRestarts(pins),
-      ...(pins.uninspected ?? []).map((node) => `${node} could not be inspected, and is not renewed.`),
+      impacts[params.mode],
+      ...otherRestarts(params),
+      ...(params.uninspected ?? []).map((node) => `${node} could not be inspected, and is not renewed.`),
     ].join(' '),
     success: 'Recovered when the new certificates are served, the Leases are renewed and a controller acts.',
     afterwards: 'Replace your copies of /etc/kubernetes/admin.conf, such as ~/.kube/config.',
   };
 }
 
-export function resultOfRenewal({ cluster, pins }: RenewalPlan): PlanResult {
-  const left = pins.uninspected && listOf(pins.uninspected);
-  const handOver = [
+export function resultOfRenewal({ cluster, pins: params }: RenewalPlan): PlanResult {
+  const left = params.uninspected && listOf(params.uninspected);
+  const nextStep = [
     left &&
       `${left} could not be inspected. Run \`cpr diagnose ${cluster}\` to see why, then \`cpr recover ${cluster}\` again.`,
-    pins.ownTokenExpired && tokenAdvice(cluster),
+    params.ownTokenExpired && tokenAdvice(cluster),
   ]
     .filter(Boolean)
     .join(' ');
   return {
-    sentence: `The control plane on ${namesOf(pins)} runs with new certificates.`,
+    sentence: `The control plane on ${namesOf(params)} runs with new certificates.`,
     ...(left && {
       serving: true,
       owed: { what: `A check of the certificates on ${left}`, keptBy: 'the health check' },
     }),
-    ...(handOver && { handOver }),
+    ...(nextStep && { handOver: nextStep }),
   };
 }

@@ -9,10 +9,10 @@ type RenewalStep = Step<RenewalPlanInput, RenewalStepId>;
 const backUp: RenewalStep = {
   id: 'backup',
   title: 'Back up the certificates',
-  text: ({ pins }) => ({
-    sentence: `Back up the certificates and keys on ${listOf(pins.masters.map(({ node }) => node))}; no key leaves its node`,
+  text: ({ pins: params }) => ({
+    sentence: `Back up the certificates and keys on ${listOf(params.masters.map(({ node }) => node))}; no key leaves its node`,
     changes: {
-      what: `${renewalDirectory(pins.runId)}/backup`,
+      what: `${renewalDirectory(params.runId)}/backup`,
       from: 'absent',
       to: 'a copy of each file that this run replaces; mode 0700',
     },
@@ -25,9 +25,9 @@ const backUp: RenewalStep = {
 const renew: RenewalStep = {
   id: 'renew',
   title: 'Renew the certificates',
-  text: ({ pins }) => ({
+  text: ({ pins: params }) => ({
     sentence: 'Renew the certificates with kubeadm, which needs neither the API nor the internet',
-    changes: pins.masters
+    changes: params.masters
       .filter(({ certificates }) => certificates.length > 0)
       .map(({ node, certificates }) => ({
         what: `on ${node}: ${certificates.join(', ')}`,
@@ -45,10 +45,10 @@ const renew: RenewalStep = {
 const renewKubelets: RenewalStep = {
   id: 'renew-kubelets',
   title: 'Issue kubelet certificates',
-  when: ({ pins }) => pins.masters.some(({ kubelet }) => kubelet),
-  text: ({ pins }) => {
-    const nodes = pins.masters.filter(({ kubelet }) => kubelet).map(({ node }) => node);
-    const inTurn = pins.mode === 'urgent' ? '' : ', one at a time';
+  when: ({ pins: params }) => params.masters.some(({ kubelet }) => kubelet),
+  text: ({ pins: params }) => {
+    const nodes = params.masters.filter(({ kubelet }) => kubelet).map(({ node }) => node);
+    const inTurn = params.mode === 'urgent' ? '' : ', one at a time';
     return {
       sentence: `Issue kubelet certificates on ${listOf(nodes)} from the local CA, and restart each kubelet${inTurn}; running containers are not affected`,
       changes: nodes.map((node) => ({
@@ -67,10 +67,10 @@ const renewKubelets: RenewalStep = {
 
 const restart: RenewalStep = {
   id: 'restart',
-  each: ({ pins }) => pins.masters.map(({ node }) => node),
+  each: ({ pins: params }) => params.masters.map(({ node }) => node),
   title: (_plan, node) => `Restart the control plane on ${node}`,
-  text: ({ pins }, node) => {
-    const condition = pins.mode === 'rolling' ? ', once all other masters are healthy' : '';
+  text: ({ pins: params }, node) => {
+    const condition = params.mode === 'rolling' ? ', once all other masters are healthy' : '';
     return {
       sentence: `Restart the control plane on ${node}${condition}`,
       target: node,
@@ -80,7 +80,7 @@ const restart: RenewalStep = {
           from: 'started before the renewal, or not running',
           to: 'started with the new certificates; the manifests and etcd data are unchanged',
         },
-        ...containersOn(pins.masters, node).map((container) => ({
+        ...containersOn(params.masters, node).map((container) => ({
           what: `the container ${container}`,
           from: 'mounts a certificate that this run replaces',
           to: 'started with the new certificate',

@@ -59,7 +59,7 @@ export function decideRebuild({
   const refusal = checkAuthorities(backup, now) ?? checkMachine(backup, machine, address);
   if (refusal) return refusal;
   const { settings, time, snapshot, filesSha256, node } = backup;
-  const pins: RebuildParameters = {
+  const params: RebuildParameters = {
     runId,
     scripts: pinScripts(scripts, scriptsOf(rebuildSteps)),
     ...onPlatform(observation),
@@ -83,12 +83,12 @@ export function decideRebuild({
     cluster,
     target: name,
     because: `No master of ${cluster} responds, and the machine at ${address} is blank.`,
-    steps: planSteps(rebuildSteps, { pins }, name),
+    steps: planSteps(rebuildSteps, { pins: params }, name),
     proof: [newMasterProof],
     residualRisk: [
       'Persistent volumes and cloud resources keep their current state, which may not match the restored objects.',
     ],
-    pins,
+    pins: params,
   };
   return propose(
     plan,

@@ -17,14 +17,14 @@ export const controlPlaneRebuild = defineRunbook({
   decide: decideRebuild,
   steps: rebuildSteps,
   summary,
-  achieved: ({ target, pins }) => ({
-    sentence: `The control plane runs on ${target} again. ${lossOf(pins)}`,
-    handOver: afterwards(pins),
+  achieved: ({ target, pins: params }) => ({
+    sentence: `The control plane runs on ${target} again. ${lossOf(params)}`,
+    handOver: afterwards(params),
   }),
 });
 
-function summary({ because, target, pins }: RebuildPlan): Omit<PlanSummary, 'steps'> {
-  const { backup, machine, hostname, warnings } = pins;
+function summary({ because, target, pins: params }: RebuildPlan): Omit<PlanSummary, 'steps'> {
+  const { backup, machine, hostname, warnings } = params;
   const hostnameNote = hostname === target ? '' : ` ${hostname}`;
   return {
     title: 'every master was lost',
@@ -32,14 +32,14 @@ function summary({ because, target, pins }: RebuildPlan): Omit<PlanSummary, 'ste
     plan: `Restore the data and files in ${backup.name}, and start the machine${hostnameNote} as the master ${target} at ${machine.address}.`,
     done: `Control plane restored on ${target} from ${backup.name}.`,
     impact: [
-      lossOf(pins),
+      lossOf(params),
       'Pods that were created since then are stopped.',
       'By approving, you confirm that every old master is erased, or is off and will stay off: it would run a second cluster.',
-      ...addressAdvice(pins),
+      ...addressAdvice(params),
       ...warnings,
     ].join(' '),
     success: 'Recovered when the API and the controllers work, and the Node is Ready.',
-    afterwards: afterwards(pins),
+    afterwards: afterwards(params),
   };
 }
 
@@ -47,13 +47,13 @@ function lossOf({ backup }: RebuildParameters): string {
   return `Every change after ${timeText(backup.time)} is lost.`;
 }
 
-function addressAdvice(pins: RebuildParameters): string[] {
+function addressAdvice(params: RebuildParameters): string[] {
   const {
     endpoint,
     oldAddress,
     machine: { address },
-  } = pins;
-  if (!isMoved(pins)) return [];
+  } = params;
+  if (!isMoved(params)) return [];
   return hostOf(`https://${endpoint}`) === oldAddress
     ? [
         `Worker nodes reconnect only after you replace ${oldAddress} with ${address} in their /etc/kubernetes/kubelet.conf, and restart their kubelets.`,
@@ -61,9 +61,9 @@ function addressAdvice(pins: RebuildParameters): string[] {
     : [`${endpoint} must lead to ${address}.`];
 }
 
-function afterwards(pins: RebuildParameters): string {
+function afterwards(params: RebuildParameters): string {
   return [
-    ...addressAdvice(pins),
+    ...addressAdvice(params),
     'Restart the kubelet of any node that joined after the backup, and take a new backup.',
   ].join(' ');
 }

@@ -43,10 +43,10 @@ const restoreFiles: RebuildStep = {
 const renew: RebuildStep = {
   id: 'renew',
   title: 'Renew the expired and expiring certificates',
-  when: ({ pins }) => pins.renew.length > 0,
-  text: ({ pins }) => ({
+  when: ({ pins: params }) => params.renew.length > 0,
+  text: ({ pins: params }) => ({
     sentence: 'Renew the expired and expiring certificates with kubeadm',
-    changes: { what: pins.renew.join(', '), from: 'as in the backup', to: 'renewed, with the same names' },
+    changes: { what: params.renew.join(', '), from: 'as in the backup', to: 'renewed, with the same names' },
     undo: 'they are removed with the other files',
     proof: 'each is valid under its CA',
   }),
@@ -55,11 +55,11 @@ const renew: RebuildStep = {
 
 const start: RebuildStep = {
   id: 'start',
-  title: ({ pins }) => `Start the control plane${isMoved(pins) ? ' at its new address' : ''}`,
-  text: ({ pins, pins: { oldAddress, machine } }) => ({
+  title: ({ pins: params }) => `Start the control plane${isMoved(params) ? ' at its new address' : ''}`,
+  text: ({ pins: params, pins: { oldAddress, machine } }) => ({
     sentence: 'Start the control plane, after checking again that the old one does not respond',
     changes: [
-      ...(isMoved(pins)
+      ...(isMoved(params)
         ? [
             {
               what: "the address in the certificates, the configuration and kubeadm's ConfigMaps",
@@ -90,8 +90,8 @@ const verify: RebuildStep = {
   title: 'Verify the control plane',
   verifies: true,
   text: () => ({ sentence: 'Verify the control plane', proof: newMasterProof }),
-  advice: ({ pins }) =>
-    `Check that ${pins.endpoint} leads to ${pins.machine.address}, and run \`cpr diagnose\` for the current error. Then retry.`,
+  advice: ({ pins: params }) =>
+    `Check that ${params.endpoint} leads to ${params.machine.address}, and run \`cpr diagnose\` for the current error. Then retry.`,
 };
 
 export const rebuildSteps: readonly RebuildStep[] = [restoreData, restoreFiles, renew, start, verify];

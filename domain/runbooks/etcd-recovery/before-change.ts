@@ -68,19 +68,19 @@ export type Touches = 'member' | 'data';
  */
 export function checkBeforeChange(
   observation: EtcdObservation,
-  { pins }: EtcdPlan,
+  { pins: params }: EtcdPlan,
   options: PreflightOptions,
   touches: Touches = 'member',
 ): string | undefined {
-  const membership = membershipOf(observation.masters, pins);
+  const membership = membershipOf(observation.masters, params);
   const isAlreadySo = membership === 'removed' || membership === 'updated';
-  if (touches === 'member' && pins.target.member && isAlreadySo) return undefined;
+  if (touches === 'member' && params.target.member && isAlreadySo) return undefined;
   const early = checkQuorum(observation) ?? checkRequiredReadings(observation);
   return (
     early?.because ??
-    checkMembership(membership, pins) ??
-    (touches === 'member' ? checkStopped(observation, pins) : undefined) ??
-    checkClusterAndParameters(observation, pins, options, membership)
+    checkMembership(membership, params) ??
+    (touches === 'member' ? checkStopped(observation, params) : undefined) ??
+    checkClusterAndParameters(observation, params, options, membership)
   );
 }
 

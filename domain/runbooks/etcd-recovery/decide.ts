@@ -160,7 +160,7 @@ function proceed(input: PlanInput): Decision<EtcdPlan> {
   return propose(plan, [...fault.signals, ...quorumImpact, ...(operator ? [quorumGuard] : [])]);
 }
 
-function changeOf({ steps, pins }: EtcdPlan): 'remove' | 'removed' | 'keep' {
+function changeOf({ steps, pins: params }: EtcdPlan): 'remove' | 'removed' | 'keep' {
   if (steps.some(({ id }) => id === 'remove-member')) return 'remove';
-  return pins.strategy === 'replace' ? 'removed' : 'keep';
+  return params.strategy === 'replace' ? 'removed' : 'keep';
 }

@@ -9,11 +9,11 @@ import type { EtcdParameters } from './plan/parameters.ts';
 /** What the steps of EtcdRecovery report while they run. */
 
 export function quarantineNote(
-  pins: EtcdParameters,
-  directory = quarantineDirectory(pins, pins.target.node),
+  params: EtcdParameters,
+  directory = quarantineDirectory(params, params.target.node),
 ): string {
-  const { node } = pins.target;
-  return `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory, pins)} ${deletionHint(node, directory)}`;
+  const { node } = params.target;
+  return `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory, params)} ${deletionHint(node, directory)}`;
 }
 
 export function markerNote({ runId, target: { node } }: EtcdParameters): string {
@@ -27,9 +27,9 @@ export function archiveNote({ strategy, cause, target: { node } }: EtcdParameter
   return `${archiveDirectories} on ${node}: the removed member's data, archived by the etcd pod. It contains every Secret in the cluster. ${deletionHint(node, archiveDirectories)}`;
 }
 
-export function dataStaysInQuarantine(pins: EtcdParameters, because: string): RollbackResult {
-  const { node } = pins.target;
-  const sentence = `The data stays in ${quarantineDirectory(pins, node)} on ${node}: ${withPeriod(because)}`;
+export function dataStaysInQuarantine(params: EtcdParameters, because: string): RollbackResult {
+  const { node } = params.target;
+  const sentence = `The data stays in ${quarantineDirectory(params, node)} on ${node}: ${withPeriod(because)}`;
   return { changed: false, kept: true, sentence };
 }
 

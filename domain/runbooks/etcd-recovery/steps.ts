@@ -41,23 +41,23 @@ type EtcdStep = Step<EtcdPlanInput, EtcdStepId>;
 const quarantine: EtcdStep = {
   id: 'quarantine',
   title: ({ target }) => `Stop etcd on ${target} and quarantine its data`,
-  when: ({ fault, state, pins }) => needsQuarantine(fault, state, pins),
-  text: ({ pins, pins: { target } }) => ({
+  when: ({ fault, state, pins: params }) => needsQuarantine(fault, state, params),
+  text: ({ pins: params, pins: { target } }) => ({
     sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
     changes: [
       {
-        what: `${dataDirectory(pins, target.node)}/member on ${target.node}`,
+        what: `${dataDirectory(params, target.node)}/member on ${target.node}`,
         from: 'data that etcd cannot use',
-        to: `moved to ${quarantineDirectory(pins, target.node)}, on the same file system, after its containers have stopped`,
+        to: `moved to ${quarantineDirectory(params, target.node)}, on the same file system, after its containers have stopped`,
       },
       {
-        what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
+        what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
         from: 'in place',
-        to: recoveryOn(pins).quarantine.manifest,
+        to: recoveryOn(params).quarantine.manifest,
       },
     ],
-    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${recoveryOn(pins).quarantine.undo}`,
-    proof: `the data is in quarantine, and ${recoveryOn(pins).quarantine.proof}`,
+    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${recoveryOn(params).quarantine.undo}`,
+    proof: `the data is in quarantine, and ${recoveryOn(params).quarantine.proof}`,
   }),
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],
@@ -72,19 +72,19 @@ const removeMember: EtcdStep = {
   id: 'remove-member',
   title: ({ target }) => `Remove the old member of ${target}`,
   when: ({ fault, pins: { strategy } }) => strategy === 'replace' && fault.member !== undefined,
-  text: ({ pins }) => {
-    const { target, executor, clusterId } = pins;
+  text: ({ pins: params }) => {
+    const { target, executor, clusterId } = params;
     const { id = '', peerUrls = [] } = target.member ?? {};
     return {
       sentence: `Remove the old member ${id} of ${target.node} through ${executor.node}`,
       changes: {
         what: `member ${id} of cluster ${clusterId}, peer URL ${peerUrls.join(', ')}`,
-        from: `listed by ${survivorsIn(pins, ', ')}, unreachable from all of them`,
+        from: `listed by ${survivorsIn(params, ', ')}, unreachable from all of them`,
         to: 'removed; its ID is never reused',
       },
       risk: 'irreversible',
       pointOfNoReturn: true,
-      proof: `${survivorsIn(pins, ' and ')} no longer list the member`,
+      proof: `${survivorsIn(params, ' and ')} no longer list the member`,
     };
   },
   script: etcdScripts.changeMember,
@@ -94,8 +94,8 @@ const removeMember: EtcdStep = {
 const addMember: EtcdStep = {
   id: 'add-member',
   title: ({ target }) => `Add a new member on ${target}`,
-  when: ({ pins }) => recoveryOn(pins).joinStep === addMember.id,
-  text: ({ pins, pins: { target, executor, clusterId } }) => ({
+  when: ({ pins: params }) => recoveryOn(params).joinStep === addMember.id,
+  text: ({ pins: params, pins: { target, executor, clusterId } }) => ({
     sentence: `Add a new member on ${target.node} as a learner through ${executor.node}, start it, and promote it once it has caught up`,
     changes: [
       {
@@ -104,7 +104,7 @@ const addMember: EtcdStep = {
         to: 'a learner, then a voter',
       },
       {
-        what: `${platformOf(pins).layout.etcdManifest} on ${target.node}`,
+        what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
         from: 'removed',
         to: 'in place, with the current members in --initial-cluster and --initial-cluster-state=existing',
       },
@@ -128,8 +128,8 @@ const updateMember: EtcdStep = {
   id: 'update-member',
   title: "Update the member's peer URL",
   when: ({ fault, pins: { strategy } }) => strategy === 'in-place' && needsUpdate(fault),
-  text: ({ pins }) => {
-    const { target, executor, clusterId } = pins;
+  text: ({ pins: params }) => {
+    const { target, executor, clusterId } = params;
     const { id = '', peerUrls = [] } = target.member ?? {};
     return {
       sentence: `Update the member's peer URL (member ${id}) through ${executor.node}`,
@@ -139,7 +139,7 @@ const updateMember: EtcdStep = {
         to: target.newPeerUrl ?? '',
       },
       undo: `set the peer URL back to ${peerUrls.join(', ')}`,
-      proof: `${survivorsIn(pins, ' and ')} list the member with the new peer URL`,
+      proof: `${survivorsIn(params, ' and ')} list the member with the new peer URL`,
     };
   },
   script: etcdScripts.changeMember,
@@ -227,9 +227,11 @@ const awaitRollout: EtcdStep = {
 
 const awaitVoter: EtcdStep = {
   id: 'await-voter',
-  when: ({ pins }) => recoveryOn(pins).joinStep === awaitVoter.id,
-  title: ({ target, pins }) =>
-    pins.strategy === 'replace' ? `Wait for the new member on ${target}` : `Wait for the member on ${target}`,
+  when: ({ pins: params }) => recoveryOn(params).joinStep === awaitVoter.id,
+  title: ({ target, pins: params }) =>
+    params.strategy === 'replace'
+      ? `Wait for the new member on ${target}`
+      : `Wait for the member on ${target}`,
   text: ({ pins: { target, strategy } }) => ({
     sentence:
       strategy === 'replace'
@@ -238,8 +240,8 @@ const awaitVoter: EtcdStep = {
     proof: `a voter at ${target.addresses.join(' or ')} that every surviving member can reach`,
   }),
   verifies: true,
-  advice: ({ target, pins }) =>
-    `Find out why etcd on ${target} is not being added or does not start: check its log on the node, the operator’s log, and whether its Machine and certificates have ${pins.target.addresses.join(' or ')}. Then retry to keep waiting.`,
+  advice: ({ target, pins: params }) =>
+    `Find out why etcd on ${target} is not being added or does not start: check its log on the node, the operator’s log, and whether its Machine and certificates have ${params.target.addresses.join(' or ')}. Then retry to keep waiting.`,
 };
 
 const verify: EtcdStep = {

@@ -140,8 +140,8 @@ function missingMemberIds({ cluster }: Observation): SpacePreflightFailure {
 }
 
 function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
-  const { cluster, pins } = input;
-  const { executor, runId, members } = pins;
+  const { cluster, pins: params } = input;
+  const { executor, runId, members } = params;
   return {
     runbook: 'EtcdSpace',
     cluster,
@@ -151,20 +151,20 @@ function planEtcdSpace(input: SpaceActivityInput): EtcdSpacePlan {
     steps: planSteps(spaceSteps, input, cluster),
     proof: [
       'no member reports an alarm',
-      `${hasOneMember(pins) ? 'the' : 'every member’s'} database is below its quota`,
+      `${hasOneMember(params) ? 'the' : 'every member’s'} database is below its quota`,
       'etcd commits writes',
-      hasOneMember(pins)
+      hasOneMember(params)
         ? 'the member can read all of its data'
         : `all ${members.length} members have the same data hash`,
     ],
     residualRisk: [
       'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
-      ...specialRisks(pins),
+      ...specialRisks(params),
       `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
-      `${platformOf(pins).advice.defragmentationRisk}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
+      `${platformOf(params).advice.defragmentationRisk}, as several GiB on a slow disk can. The step then blocks instead of retrying.`,
       'Clients that watch from an old revision must relist, as after any compaction.',
       'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
     ],
-    pins,
+    pins: params,
   };
 }

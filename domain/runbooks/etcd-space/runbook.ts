@@ -21,15 +21,15 @@ export const etcdSpace = defineRunbook({
   installation: { needsLocalEtcd: true, yieldsToUpgrade: () => true },
   steps: spaceSteps,
   detailActivity: 'measureEtcdSpace',
-  summary: ({ pins }) => {
-    const members = hasOneMember(pins) ? 'its only member' : 'the members one at a time';
+  summary: ({ pins: params }) => {
+    const members = hasOneMember(params) ? 'its only member' : 'the members one at a time';
     return {
       title: 'etcd was out of space',
       problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
       plan: `Take a snapshot, compact etcd to remove the history of all objects, defragment ${members}, and disarm the alarm.`,
-      done: `Snapshot taken, history compacted, ${whatWasDefragmented(pins)} defragmented, alarm disarmed.`,
+      done: `Snapshot taken, history compacted, ${whatWasDefragmented(params)} defragmented, alarm disarmed.`,
       impact:
-        specialRisks(pins).join(' ') ||
+        specialRisks(params).join(' ') ||
         'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
       success: 'Recovered when the API accepts writes and the alarm stays clear.',
       afterwards: 'Find out what filled etcd, or it will fill up again.',
@@ -42,7 +42,7 @@ export const etcdSpace = defineRunbook({
   scope: 'cluster',
 });
 
-function whatWasDefragmented(pins: EtcdSpaceParameters): string {
-  if (hasOneMember(pins)) return 'database';
-  return pins.failed ? 'remaining members' : 'every member';
+function whatWasDefragmented(params: EtcdSpaceParameters): string {
+  if (hasOneMember(params)) return 'database';
+  return params.failed ? 'remaining members' : 'every member';
 }

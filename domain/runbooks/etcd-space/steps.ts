@@ -10,7 +10,8 @@ type SpaceStep = Step<SpaceActivityInput, SpaceStepId>;
 const snapshot: SpaceStep = {
   id: 'snapshot',
   title: 'Take an etcd snapshot',
-  text: ({ pins }) => snapshotText(pins, 'the whole cluster, history included', 'before the snapshot'),
+  text: ({ pins: params }) =>
+    snapshotText(params, 'the whole cluster, history included', 'before the snapshot'),
   script: spaceScripts.snapshot,
   alsoRuns: [spaceScripts.read],
   advice: ({ pins: { executor } }) =>
@@ -23,8 +24,8 @@ export const abortMeans =
 const compact: SpaceStep = {
   id: 'compact',
   title: 'Compact etcd',
-  text: ({ cluster, pins }) => {
-    const where = hasOneMember(pins) ? '' : ' on every member';
+  text: ({ cluster, pins: params }) => {
+    const where = hasOneMember(params) ? '' : ' on every member';
     return {
       sentence: 'Compact etcd at its current revision, which removes the history of all objects',
       changes: {
@@ -58,18 +59,18 @@ const deleteFirst =
 
 const defragment: SpaceStep = {
   id: 'defragment',
-  title: ({ pins }) => `Defragment the ${hasOneMember(pins) ? 'only member' : 'members'}`,
-  text: ({ pins }) => ({
-    sentence: hasOneMember(pins)
+  title: ({ pins: params }) => `Defragment the ${hasOneMember(params) ? 'only member' : 'members'}`,
+  text: ({ pins: params }) => ({
+    sentence: hasOneMember(params)
       ? 'Defragment the only member, which interrupts the API'
       : 'Defragment the members one at a time, the leader last',
-    changes: pins.members.map(({ node }) => ({
-      what: `${dataDirectory(pins, node)}/member/snap/db on ${node}`,
+    changes: params.members.map(({ node }) => ({
+      what: `${dataDirectory(params, node)}/member/snap/db on ${node}`,
       from: 'includes the space freed by compaction',
       to: 'rewritten without that space; the member is unresponsive for a few seconds',
     })),
     undo: 'not needed: the data stays the same',
-    proof: hasOneMember(pins)
+    proof: hasOneMember(params)
       ? 'the file is no larger than its contents, and the member responds again'
       : 'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),

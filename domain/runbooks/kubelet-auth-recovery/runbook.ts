@@ -39,11 +39,11 @@ export const kubeletAuthRecovery = defineRunbook({
   },
 });
 
-function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
-  if (strategyOf(pins) === 'adminKubeconfig') return servingOnly(cluster, target);
-  if (pins.cannotReport) return { sentence: `The kubelet on ${target} runs with a valid certificate.` };
+function achieved({ cluster, target, pins: params }: KubeletPlan): PlanResult {
+  if (strategyOf(params) === 'adminKubeconfig') return servingOnly(cluster, target);
+  if (params.cannotReport) return { sentence: `The kubelet on ${target} runs with a valid certificate.` };
   const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
-  if (!pins.bootstrapOwed) return { sentence };
+  if (!params.bootstrapOwed) return { sentence };
   const what = `install a long-lived bootstrap kubeconfig on ${target}; without it, the node cannot recover automatically if it loses its certificate again`;
   return {
     sentence: `${sentence} It still needs a long-lived bootstrap kubeconfig: run the recovery again once the secret is restored.`,

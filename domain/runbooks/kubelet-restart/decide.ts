@@ -193,34 +193,34 @@ function cordonedRefusal(stalled: InspectedNode[]): Refuse {
 }
 
 function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan {
-  const { cluster, node, because, pins } = input;
+  const { cluster, node, because, pins: params } = input;
   return {
     runbook: 'KubeletRestart',
     cluster,
     target: node,
     because,
     steps: planSteps(kubeletRestartSteps, input, node),
-    proof: pins.cannotReport
-      ? [`the ${restarted(pins.stall)} responds`]
+    proof: params.cannotReport
+      ? [`the ${restarted(params.stall)} responds`]
       : [
           'the kubelet responds on its health port, and the container runtime responds',
           'the Lease was renewed after the restart, and the Node is Ready',
-          ...(pins.isMaster
+          ...(params.isMaster
             ? ['every manifest has a mirror pod, and etcd and the API server are healthy on this master']
             : []),
         ],
     residualRisk: [
-      ...kubeletDowntime(pins),
-      ...priorFaultRisks(node, pins),
-      `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
+      ...kubeletDowntime(params),
+      ...priorFaultRisks(node, params),
+      `${backupDirectory(params.runId)} stays on ${node} until you delete it.`,
       'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
     ],
-    pins,
+    pins: params,
   };
 }
 
-export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) {
-  const { kubelet, runtime } = pins.stall;
+export function summaryOfRestart({ target, because, pins: params }: KubeletRestartPlan) {
+  const { kubelet, runtime } = params.stall;
   const isStopped = kubelet === 'stopped' && runtime === undefined;
   const what = [...(runtime ? [runtime.unit] : []), ...(kubelet ? ['the kubelet'] : [])].join(', then ');
   return {
@@ -232,12 +232,12 @@ export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) 
     done: isStopped ? 'Started the kubelet.' : `Restarted ${what}.`,
     impact: [
       'Running containers are not affected.',
-      ...kubeletDowntime(pins),
-      ...priorFaultRisks(target, pins),
+      ...kubeletDowntime(params),
+      ...priorFaultRisks(target, params),
     ].join(' '),
-    success: pins.cannotReport
-      ? `Recovered when the ${restarted(pins.stall)} on ${target} keeps responding.`
+    success: params.cannotReport
+      ? `Recovered when the ${restarted(params.stall)} on ${target} keeps responding.`
       : `Recovered when ${target} is Ready and stays Ready.`,
-    afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(pins.runId)}/traces on ${target}.`,
+    afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(params.runId)}/traces on ${target}.`,
   };
 }

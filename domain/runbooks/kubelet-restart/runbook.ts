@@ -15,9 +15,9 @@ export const kubeletRestart = defineRunbook({
   decide: decideKubeletRestart,
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
-  achieved: ({ target, pins }) => ({
-    sentence: pins.cannotReport
-      ? `The ${restarted(pins.stall)} on ${target} is responding again.`
+  achieved: ({ target, pins: params }) => ({
+    sentence: params.cannotReport
+      ? `The ${restarted(params.stall)} on ${target} is responding again.`
       : `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
   scope: 'node',

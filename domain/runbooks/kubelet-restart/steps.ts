@@ -13,10 +13,10 @@ type KubeletRestartStep = Step<KubeletRestartPlanInput, KubeletRestartStepId>;
 const saveDiagnostics: KubeletRestartStep = {
   id: 'keep-traces',
   title: 'Save diagnostics',
-  text: ({ node, pins }) => ({
+  text: ({ node, pins: params }) => ({
     sentence: `Save diagnostics on ${node} for root cause analysis`,
     changes: {
-      what: `${backupDirectory(pins.runId)}/traces`,
+      what: `${backupDirectory(params.runId)}/traces`,
       from: 'absent',
       to: "the kubelet's journal and its process state from /proc; mode 0700",
     },
@@ -32,10 +32,11 @@ const undo = 'not needed: a restart stops no containers and is safe to repeat';
 
 const restartRuntime: KubeletRestartStep = {
   id: 'restart-runtime',
-  title: ({ pins }) => `${pins.stall.runtime?.was === 'stopped' ? 'Start' : 'Restart'} the container runtime`,
-  when: ({ pins }) => pins.stall.runtime !== undefined,
-  text: ({ node, pins }) => {
-    const { unit, was } = pins.stall.runtime!;
+  title: ({ pins: params }) =>
+    `${params.stall.runtime?.was === 'stopped' ? 'Start' : 'Restart'} the container runtime`,
+  when: ({ pins: params }) => params.stall.runtime !== undefined,
+  text: ({ node, pins: params }) => {
+    const { unit, was } = params.stall.runtime!;
     const verb = was === 'stopped' ? 'Start' : 'Restart';
     return {
       sentence: `${verb} the container runtime (${unit}) on ${node}; its containers keep running`,
@@ -54,10 +55,10 @@ const restartRuntime: KubeletRestartStep = {
 
 const restart: KubeletRestartStep = {
   id: 'restart',
-  title: ({ pins }) => `${pins.stall.kubelet === 'stopped' ? 'Start' : 'Restart'} the kubelet`,
-  when: ({ pins }) => pins.stall.kubelet !== undefined,
-  text: ({ node, pins }) => ({
-    ...(pins.stall.kubelet === 'stopped'
+  title: ({ pins: params }) => `${params.stall.kubelet === 'stopped' ? 'Start' : 'Restart'} the kubelet`,
+  when: ({ pins: params }) => params.stall.kubelet !== undefined,
+  text: ({ node, pins: params }) => ({
+    ...(params.stall.kubelet === 'stopped'
       ? {
           sentence: `Start the kubelet on ${node}`,
           changes: { what: 'kubelet.service', from: 'stopped', to: 'started' },
@@ -79,11 +80,11 @@ const restart: KubeletRestartStep = {
 
 const verify: KubeletRestartStep = {
   id: 'verify',
-  title: ({ pins }) => verificationTitle(pins),
-  text: ({ node, pins }) => ({
-    sentence: `${verificationTitle(pins)}: ${expectedResult(node, pins)}`,
-    ...recordsOutcome(pins, '`healed`, once verification passes'),
-    proof: pins.cannotReport
+  title: ({ pins: params }) => verificationTitle(params),
+  text: ({ node, pins: params }) => ({
+    sentence: `${verificationTitle(params)}: ${expectedResult(node, params)}`,
+    ...recordsOutcome(params, '`healed`, once verification passes'),
+    proof: params.cannotReport
       ? 'it keeps responding for the soak time'
       : 'the kubelet and container runtime respond, the Lease is renewed and the Node is Ready, all stable for the soak time',
   }),

@@ -25,19 +25,19 @@ export function decideReplacement(input: ReplacementDecision): Decision<Replacem
   const common =
     checkOldMachine(master, masters, membership.member, isReinstalled(observation)) ??
     commonParameters(input, old, membership);
-  const pins = 'kind' in common ? common : replacementOn(observation).plan(input, common, membership);
-  if ('kind' in pins) return pins;
+  const params = 'kind' in common ? common : replacementOn(observation).plan(input, common, membership);
+  if ('kind' in params) return params;
   const evidence = [factOf(master.kubelet, `the kubelet of ${old.name}`, ({ detail }) => detail)];
   if (!master.kubelet.known)
     return refuse('EvidenceIncomplete', `the Lease of ${old.name} is unknown`, evidence);
-  const first = master.kubelet.value.authenticates ? 'its Lease must expire' : awaitedOfNode(master, pins);
+  const first = master.kubelet.value.authenticates ? 'its Lease must expire' : awaitedOfNode(master, params);
   if (first !== undefined)
     return wait(
       'KubeletRecentlySeen',
       `the kubelet of ${old.name} was running a moment ago, so ${first} first`,
       evidence,
     );
-  return propose(buildPlan(cluster, pins, membership), evidence);
+  return propose(buildPlan(cluster, params, membership), evidence);
 }
 
 /** The Machine of a Ready Node is never deleted, and a Node stays Ready for a while after its Lease has expired. */
@@ -87,11 +87,11 @@ function commonParameters(
 
 function buildPlan(
   cluster: string,
-  pins: ReplacementParameters,
+  params: ReplacementParameters,
   { member, survivors }: Membership,
 ): ReplacementPlan {
-  const { node } = pins.target;
-  const steps = planSteps(replacementOn(pins).steps, { pins }, node);
+  const { node } = params.target;
+  const steps = planSteps(replacementOn(params).steps, { pins: params }, node);
   const isVoter = member?.learner === false;
   const count = { voters: survivors.length + Number(isVoter), healthy: survivors.length };
   const memberState = member ? 'its etcd member is still listed' : 'has no etcd member';
@@ -103,7 +103,7 @@ function buildPlan(
     steps,
     proof: steps.filter(({ id }) => id.startsWith('verify')).map(({ proof }) => proof),
     residualRisk: describeOutageRisk(count, isVoter ? 'remove' : 'removed'),
-    pins,
+    pins: params,
   };
 }
 

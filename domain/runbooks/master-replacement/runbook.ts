@@ -23,11 +23,11 @@ export const masterReplacement = defineRunbook({
   steps: [...new Set(allSteps.filter((step) => step !== resumeRemediators)), resumeRemediators],
   detailActivity: 'inspectReplacement',
   proposal: { healthCheckInput: ({ closer, ...input }) => ({ ...input, observation: closer }) },
-  summary: ({ target, because, pins }) => ({
+  summary: ({ target, because, pins: params }) => ({
     title: `${target} was lost`,
     problem: because,
     success: 'Recovered when the new master is Ready, and its etcd member is a healthy voter.',
-    ...pins.summary,
+    ...params.summary,
   }),
   achieved,
   scope: 'cluster',

@@ -12,7 +12,7 @@ export type ReplacementStep<Id extends string = string> = Step<{ pins: Replaceme
 export const snapshotSteps: ReplacementStep<CommonStepId>[] = [
   { ...snapshot, alsoRuns: ['read-members.sh'] },
   // No data is moved or deleted, so a cluster without storage for copies is not refused.
-  { ...copyOffNode, when: ({ pins }) => pins.recipient !== '' },
+  { ...copyOffNode, when: ({ pins: params }) => params.recipient !== '' },
 ];
 
 export const { pauseRemediators, resumeRemediators } = pausingSteps<{ pins: ReplacementParameters }>({

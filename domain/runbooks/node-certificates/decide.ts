@@ -155,9 +155,9 @@ function csrCount(count: number): string {
 }
 
 function planCertificates(input: NodeCertificatePlanInput): NodeCertificatePlan {
-  const { cluster, node, pins } = input;
+  const { cluster, node, pins: params } = input;
   const target = node ?? cluster;
-  const { cli, title, credentials } = platformOf(pins);
+  const { cli, title, credentials } = platformOf(params);
   return {
     runbook: 'NodeCertificates',
     cluster,
@@ -172,7 +172,7 @@ function planCertificates(input: NodeCertificatePlanInput): NodeCertificatePlan 
       `its kubelet presents a serving certificate, which \`${cli} logs\` and \`${cli} exec\` require`,
     ],
     residualRisk: [
-      ...kubeletDowntime(pins),
+      ...kubeletDowntime(params),
       ...hostKeyWarning(input),
       `An issued certificate cannot be revoked. It stays valid until it expires, for up to ${credentials.kubeletCertificateLifetime}.`,
       credentials.approvesServingCsrs
@@ -180,7 +180,7 @@ function planCertificates(input: NodeCertificatePlanInput): NodeCertificatePlan 
         : `Nothing in ${title} approves serving CSRs, so with serverTLSBootstrap the kubelets wait again at their next rotation, unless you install an approver.`,
       'A node that starts later will also be stuck. Run the recovery again, or let the health check propose it.',
     ],
-    pins,
+    pins: params,
   };
 }
 

@@ -23,7 +23,7 @@ export const nodeCertificates = defineRunbook({
   decide: decideNodeCertificates,
   steps: certificateSteps,
   scope: 'node',
-  summary: ({ cluster, target, because, pins }) => ({
+  summary: ({ cluster, target, because, pins: params }) => ({
     title:
       target === cluster
         ? 'kubelets were waiting for certificates'
@@ -36,11 +36,11 @@ export const nodeCertificates = defineRunbook({
     done: 'Approved only the CSRs that kubelets were waiting for.',
     impact: [
       'A kubelet with several pending CSRs restarts once. Running containers are not affected.',
-      ...kubeletDowntime(pins),
-      ...hostKeyWarning({ cluster, pins }),
+      ...kubeletDowntime(params),
+      ...hostKeyWarning({ cluster, pins: params }),
     ].join(' '),
-    success: describeSuccess({ cluster, target, pins }),
-    afterwards: platformOf(pins).credentials.approvesServingCsrs
+    success: describeSuccess({ cluster, target, pins: params }),
+    afterwards: platformOf(params).credentials.approvesServingCsrs
       ? 'If the cluster was not powered off, find out why the CSRs were not approved.'
       : 'Install an approver for kubelet serving CSRs, or they will wait again at the next rotation.',
   }),
@@ -67,9 +67,9 @@ function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly strin
 function describeSuccess({
   cluster,
   target,
-  pins,
+  pins: params,
 }: Pick<NodeCertificatePlan, 'cluster' | 'target' | 'pins'>): string {
-  const { cli } = platformOf(pins);
+  const { cli } = platformOf(params);
   const subject = target === cluster ? 'the nodes are' : `${target} is`;
   return `Recovered when ${subject} Ready, and \`${cli} logs\` and \`${cli} exec\` work there.`;
 }

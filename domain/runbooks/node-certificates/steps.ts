@@ -22,10 +22,10 @@ const scripts = {
 const approveMasters: NodeCertificateStep = {
   id: 'masters',
   title: 'Approve CSRs for masters',
-  when: ({ pins }) => pins.masters.length > 0,
-  text: ({ pins, pins: { masters } }) => ({
+  when: ({ pins: params }) => params.masters.length > 0,
+  text: ({ pins: params, pins: { masters } }) => ({
     sentence: `Approve CSRs for masters, one at a time: ${theKubelets(masters)} on ${listOf(masters)}`,
-    changes: changesOn(listOf(masters), pins),
+    changes: changesOn(listOf(masters), params),
     risk: 'irreversible',
     pointOfNoReturn: true,
     proof:
@@ -43,12 +43,12 @@ export const workerConcurrency = 10;
 const approveWorkers: NodeCertificateStep = {
   id: 'workers',
   title: 'Approve CSRs for worker nodes',
-  when: ({ pins }) => pins.workers.length > 0,
-  text: ({ pins, pins: { masters, workers } }) => {
+  when: ({ pins: params }) => params.workers.length > 0,
+  text: ({ pins: params, pins: { masters, workers } }) => {
     const batches = workers.length === 1 ? '' : `, ${workerConcurrency} at a time`;
     return {
       sentence: `Approve CSRs for worker nodes${batches}: ${theKubelets(workers)} on ${shortListOf(workers)}`,
-      changes: masters.length === 0 ? changesOn(shortListOf(workers), pins) : sameAsMasters,
+      changes: masters.length === 0 ? changesOn(shortListOf(workers), params) : sameAsMasters,
       risk: 'irreversible',
       ...(masters.length === 0 ? { pointOfNoReturn: true as const } : {}),
       proof: 'each kubelet has picked up its certificates',

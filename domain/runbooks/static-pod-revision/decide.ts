@@ -60,7 +60,7 @@ function evaluate(stuck: StuckRevision, input: DecisionInput): Decision<Revision
   const failure = checkStuckRevision({ observation, stuck });
   if (failure) return refuseFor(failure);
   const masters = mastersWithOperands(observation).map(({ name }) => name);
-  const pins: RevisionParameters = {
+  const params: RevisionParameters = {
     ...onPlatform(observation),
     runId,
     scripts: pinStepScripts(scripts, revisionSteps),
@@ -72,26 +72,26 @@ function evaluate(stuck: StuckRevision, input: DecisionInput): Decision<Revision
     masters,
   };
   // The error and the number of failures change with every retry, so they are evidence and not part of the plan.
-  const plan = planRevision(observation.cluster, pins, asSentence(describeStuck(stuck)));
+  const plan = planRevision(observation.cluster, params, asSentence(describeStuck(stuck)));
   return propose(plan, evidenceOf({ observation, stuck }));
 }
 
-function planRevision(cluster: string, pins: RevisionParameters, because: string): RevisionPlan {
-  const operand = operandName(pins.operator);
+function planRevision(cluster: string, params: RevisionParameters, because: string): RevisionPlan {
+  const operand = operandName(params.operator);
   return {
     runbook: 'StaticPodRevision',
     cluster,
-    target: pins.node,
+    target: params.node,
     because,
-    steps: planSteps(revisionSteps, { cluster, pins }, pins.node),
+    steps: planSteps(revisionSteps, { cluster, pins: params }, params.node),
     proof: [
-      `the operator has created a revision after ${pins.revision}`,
+      `the operator has created a revision after ${params.revision}`,
       `${operand} runs that revision and is ready on every master`,
     ],
     residualRisk: [
-      impactOf(pins),
+      impactOf(params),
       'The new revision has the same configuration as the stuck one. If it gets stuck too, cpr does not force another.',
     ],
-    pins,
+    pins: params,
   };
 }

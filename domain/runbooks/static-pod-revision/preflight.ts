@@ -40,12 +40,12 @@ export function checkStuckRevision(situation: Situation): CheckResult {
 }
 
 /** Repeats the checks for an approved plan. Returns why the revision must not be forced now. */
-export function checkBeforeForcing(observation: Observation, pins: RevisionParameters): string | undefined {
+export function checkBeforeForcing(observation: Observation, params: RevisionParameters): string | undefined {
   const { operators } = observation.platform;
   if (!operators.known) return `could not read the operators: ${operators.why}`;
-  const stuck = stuckRevisions(observation).find(({ operator }) => operator.kind === pins.operator);
-  if (stuck?.operator.latestAvailableRevision !== pins.revision || stuck.status.nodeName !== pins.node)
-    return `revision ${pins.revision} of ${operandName(pins.operator)} is no longer stuck on ${pins.node}`;
+  const stuck = stuckRevisions(observation).find(({ operator }) => operator.kind === params.operator);
+  if (stuck?.operator.latestAvailableRevision !== params.revision || stuck.status.nodeName !== params.node)
+    return `revision ${params.revision} of ${operandName(params.operator)} is no longer stuck on ${params.node}`;
   return checkStuckRevision({ observation, stuck })?.because;
 }
 

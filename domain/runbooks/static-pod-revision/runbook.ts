@@ -19,19 +19,19 @@ export const staticPodRevision = defineRunbook({
   preflight: [checkApiReachable],
   decide: decideStaticPodRevision,
   steps: revisionSteps,
-  summary: ({ because, pins }) => {
-    const operand = operandName(pins.operator);
+  summary: ({ because, pins: params }) => {
+    const operand = operandName(params.operator);
     return {
-      title: `a revision of ${operand} was stuck on ${pins.node}`,
+      title: `a revision of ${operand} was stuck on ${params.node}`,
       problem: `${because} Until it is installed there, the operator cannot continue the rollout.`,
       plan: 'Force one new revision, and wait until every master runs it.',
       done: 'Forced one new revision, which every master now runs.',
-      impact: impactOf(pins),
+      impact: impactOf(params),
       success: `Recovered when ${operand} is ready at the new revision on every master.`,
       afterwards: 'Find out why the revision was stuck, or a later one may get stuck too.',
     };
   },
-  achieved: ({ pins }) => ({
-    sentence: `Every master runs the new revision of ${operandName(pins.operator)}.`,
+  achieved: ({ pins: params }) => ({
+    sentence: `Every master runs the new revision of ${operandName(params.operator)}.`,
   }),
 });

@@ -20,12 +20,12 @@ export function impactOf({ operator, node }: RevisionParameters): string {
 const forceRevision: RevisionStep = {
   id: 'force-revision',
   title: 'Force a new revision',
-  text: ({ pins }) => ({
-    sentence: `Force a new revision of ${operandName(pins.operator)} with the admin kubeconfig of ${pins.executor}; the operator installs it on one master at a time`,
+  text: ({ pins: params }) => ({
+    sentence: `Force a new revision of ${operandName(params.operator)} with the admin kubeconfig of ${params.executor}; the operator installs it on one master at a time`,
     changes: {
-      what: `spec.forceRedeploymentReason of ${pins.operator}s/cluster`,
+      what: `spec.forceRedeploymentReason of ${params.operator}s/cluster`,
       from: 'its current value',
-      to: `"${redeploymentReason(pins)}"; it stays, because any other value would cause another revision`,
+      to: `"${redeploymentReason(params)}"; it stays, because any other value would cause another revision`,
     },
     risk: 'irreversible',
     pointOfNoReturn: true,
@@ -41,15 +41,15 @@ const forceRevision: RevisionStep = {
 const verify: RevisionStep = {
   id: 'verify',
   title: 'Verify that every master runs the new revision',
-  text: ({ pins }) => ({
-    sentence: `Verify that every master runs the new revision of ${operandName(pins.operator)}`,
+  text: ({ pins: params }) => ({
+    sentence: `Verify that every master runs the new revision of ${operandName(params.operator)}`,
     proof: 'all of the plan’s success criteria hold for the soak time',
   }),
   verifies: true,
-  advice: ({ pins }, errorType) =>
+  advice: ({ pins: params }, errorType) =>
     errorType === 'ForcedRevisionStuck'
       ? 'Correct that error. The operator retries a failed installer within ten minutes. Retry this step after that, or abort. A retry only waits; it forces no other revision.'
-      : `Check \`oc describe ${pins.operator} cluster\` and \`cpr diagnose\`, then retry. A retry only waits; it forces no other revision.`,
+      : `Check \`oc describe ${params.operator} cluster\` and \`cpr diagnose\`, then retry. A retry only waits; it forces no other revision.`,
 };
 
 export const revisionSteps: readonly RevisionStep[] = [forceRevision, verify];

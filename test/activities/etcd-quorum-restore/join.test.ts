@@ -11,11 +11,11 @@ import { clusterWith } from '../support/fakes/node.ts';
 import { stubTransport } from '../support/stub-transport.ts';
 import { manifest, preparedMaster } from './master.ts';
 
-const { pins } = quorumPlan(inspected('runs', 'lost', 'lost'));
+const { pins: params } = quorumPlan(inspected('runs', 'lost', 'lost'));
 const contextWith = (transport: NodeTransport) => ({
   cluster: clusterWith('master-1'),
   transport,
-  pins,
+  pins: params,
   signal: new AbortController().signal,
 });
 
@@ -52,7 +52,7 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
 
   it('waits until the operator has renewed its Lease in the restored cluster', async (t) => {
     const master = preparedMaster(t);
-    const { raisedTo } = pins.restore!;
+    const { raisedTo } = params.restore!;
     for (const [renewedAt, inactive] of [
       [80_000, true],
       [raisedTo + 5, undefined],

@@ -43,8 +43,8 @@ function restoreOn(t: TestContext, state: object, ...results: Record<string, str
     changes.push([script, ...args].join(' '));
     return results.shift() ?? {};
   });
-  const { pins } = quorumPlan(inspected('runs', 'lost', 'lost'));
-  return { cluster: clusterWith('master-0'), transport, signal: t.signal, pins, changes };
+  const { pins: params } = quorumPlan(inspected('runs', 'lost', 'lost'));
+  return { cluster: clusterWith('master-0'), transport, signal: t.signal, pins: params, changes };
 }
 
 test('the activities of a restore inspect the masters again before they change anything', async (t) => {

@@ -77,7 +77,7 @@ const idOf = (id: number) => memberId(String(id), 'decimal');
 describe('a change of the old Machine', () => {
   const survivors = [1, 2].map((id) => ({ node: `master-${id - 1}`, memberId: idOf(id), peerUrls: [] }));
   // The cast leaves out the parameters that these activities do not read.
-  const pins = {
+  const params = {
     clusterId: idOf(7),
     survivors,
     executor: survivors[0],
@@ -125,7 +125,7 @@ describe('a change of the old Machine', () => {
       });
       const access = { cluster: clusterWith('master-0', api.kubeconfig), transport, signal: t.signal };
       for (const activity of [deleteOldMachine, removeEtcdHook]) {
-        const result = activity(access, { cluster: 'prod', pins });
+        const result = activity(access, { cluster: 'prod', pins: params });
         await (type ? assert.rejects(result, { type }) : result);
       }
       const expected = ['delete', 'remove-hook'].map((how) => ['master-0', how, 'lab-2', 'old']);

@@ -15,7 +15,7 @@ import { healthyMasters, masters, openshift } from '../support/fakes/openshift.t
 import { stubTransport } from '../support/stub-transport.ts';
 
 const path = '/apis/operator.openshift.io/v1/kubeschedulers/cluster';
-const pins: RevisionParameters = {
+const params: RevisionParameters = {
   runId: 'r1',
   scripts: { 'force-revision.sh': 'f'.repeat(64) },
   operator: 'kubescheduler',
@@ -24,7 +24,7 @@ const pins: RevisionParameters = {
   executor: 'master-0',
   masters,
 };
-const input = { cluster: 'fake', pins };
+const input = { cluster: 'fake', pins: params };
 
 const readyMaster = {
   metadata: { uid: 'u1', labels: { 'node-role.kubernetes.io/master': '' } },
@@ -146,8 +146,10 @@ describe('forcing a revision', () => {
       transportOf: () => access.transport,
     });
     await new MockActivityEnvironment().run(activities.forceNewRevision, input);
-    const args = ['master-0', 'kubescheduler', '1', redeploymentReason(pins)];
-    assert.partialDeepStrictEqual(scripts, [{ node: 'master-0', runId: 'r1', args, approved: pins.scripts }]);
+    const args = ['master-0', 'kubescheduler', '1', redeploymentReason(params)];
+    assert.partialDeepStrictEqual(scripts, [
+      { node: 'master-0', runId: 'r1', args, approved: params.scripts },
+    ]);
     assert.deepEqual(patches(), []);
   });
 

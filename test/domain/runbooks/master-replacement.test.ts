@@ -151,7 +151,7 @@ test('the old address is watched only if it differs, and only at a site', () => 
     planOf(elsewhere, isOff),
     planOf(),
     planOf(elsewhere, isOff, (seen) => (seen.isRescue = true)),
-  ].map(({ pins }) => pins.summary.impact);
+  ].map(({ pins: params }) => params.summary.impact);
   assert.deepEqual(
     impacts.map((text) => text.includes('if it returns')),
     [true, false, false],
@@ -159,12 +159,12 @@ test('the old address is watched only if it differs, and only at a site', () => 
 });
 
 test('with one survivor, the result names the next command', () => {
-  const { serving, handOver } = masterReplacement.achieved(
+  const { serving, handOver: nextStep } = masterReplacement.achieved(
     planOf(thirdIsDown, unlist('master-1'), unlist('master-2')),
     [],
   );
   assert.ok(serving);
-  assert.match(handOver!, /`cpr recover prod --replace master-2`/);
+  assert.match(nextStep!, /`cpr recover prod --replace master-2`/);
 });
 
 test("a recheck accepts the run's own removal, but no other machine or Node", () => {

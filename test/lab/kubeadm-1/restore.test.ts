@@ -24,9 +24,9 @@ test('the database is corrupt, and the worker is killed twice: one person restor
   await lab.kubectl(['create', 'configmap', 'after-the-backup']);
   await apply('etcd-all-corrupt');
   const { plan, gate } = await propose(t, 'EtcdQuorumRestore');
-  const { pins, residualRisk } = plan as QuorumPlan;
+  const { pins: params, residualRisk } = plan as QuorumPlan;
   assert.equal(gate?.votesNeeded, 1);
-  assert.equal(pins.restore?.source.path, '/var/backups/etcd/monday.db');
+  assert.equal(params.restore?.source.path, '/var/backups/etcd/monday.db');
   assert.match(residualRisk.join(), /Downtime/);
   const { report } = await complete(
     t,
@@ -35,7 +35,7 @@ test('the database is corrupt, and the worker is killed twice: one person restor
   );
   assert.match(report, /## Data loss[^#]*configmaps\/default\/after-the-backup: create/);
   assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   assert.doesNotMatch(await bash('ls -a /etc/kubernetes/manifests /var/lib/etcd-recovery/*/'), /cpr|tools/);
   await assertHealthyAndClean(fixture);
 });
@@ -51,11 +51,11 @@ test('etcd starts empty in a custom directory with a custom peer port: a named s
   const isEmpty = async () =>
     (await lab.etcdctl('master-0', ['member', 'list'])).includes(':12380') || 'the old member is running';
   await waitUntil('an empty cluster', isEmpty, { withinMs: 180_000 });
-  const { pins } = (await propose(t, 'EtcdQuorumRestore', '--snapshot=/srv/named.snapshot'))
+  const { pins: params } = (await propose(t, 'EtcdQuorumRestore', '--snapshot=/srv/named.snapshot'))
     .plan as QuorumPlan;
   await complete(t);
   await lab.kubectl(['get', 'configmap', 'in-the-backup']);
-  await bash(`test -d /srv/etcd-quarantine-${pins.runId}/member`);
+  await bash(`test -d /srv/etcd-quarantine-${params.runId}/member`);
   assert.match(await lab.etcdctl('master-0', ['member', 'list']), /master-0, https:\/\/[\d.]+:12380,/);
   await assertHealthyAndClean(fixture, '/srv/etcd');
 });

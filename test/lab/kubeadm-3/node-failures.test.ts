@@ -64,14 +64,14 @@ test('a master loses power during a renewal, and no other master is restarted un
 test('the init node misses a restore, returns with its old data, and joins the new cluster', async (t) => {
   await powerOff(lab, ['master-0']);
   await crashContainers(lab, ['master-2'], ['etcd'], (node) => sh(node, OVERWRITE_DATABASE));
-  const { pins } = (await propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
-  assert.deepEqual([pins.first, pins.silent], ['master-1', ['master-0']]);
+  const { pins: params } = (await propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  assert.deepEqual([params.first, params.silent], ['master-1', ['master-0']]);
   await kubeadm.approve();
   await expectOutcome(t, 'owed');
   using clusters = watchClusters(lab);
   await losingNoWrite(t, async () => {
     await powerOn(lab, ['master-0']);
-    await fixture.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, pins.runId)).result();
+    await fixture.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, params.runId)).result();
     await expectCauses();
   });
   assert.equal((await clusters.finish()).length, 1);

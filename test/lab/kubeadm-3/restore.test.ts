@@ -24,8 +24,8 @@ test('quorum is lost, and the worker is killed three times: one cluster accepts 
   await apply('etcd-quorum-lost', 'master-1');
   using clusters = watchClusters(lab);
   const { plan, gate } = await propose(t, 'EtcdQuorumRestore');
-  const { pins } = plan as QuorumPlan;
-  assert.deepEqual([pins.first, gate?.votesNeeded], ['master-1', 2]);
+  const { pins: params } = plan as QuorumPlan;
+  assert.deepEqual([params.first, gate?.votesNeeded], ['master-1', 2]);
   await complete(
     t,
     { script: 'fence-etcd', when: 'ended' },
@@ -33,7 +33,7 @@ test('quorum is lost, and the worker is killed three times: one cluster accepts 
     { script: 'join-etcd', when: 'ended', address: lab.address('master-0') },
   );
   assert.equal((await clusters.finish()).length, 1);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   assert.match(
     await sh('master-0', 'cat /etc/kubernetes/manifests/etcd.yaml'),
     /--initial-cluster-state=existing/,
@@ -59,11 +59,11 @@ test('a member lost its data and leads an empty cluster, and another is corrupt:
     () => lab.etcdctl('master-0', ['put', 'split', 'yes']).then(() => true),
     { withinMs: 180_000 },
   );
-  const { pins } = (await propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
-  assert.deepEqual([pins.first, pins.empty], ['master-2', ['master-0']]);
+  const { pins: params } = (await propose(t, 'EtcdQuorumRestore')).plan as QuorumPlan;
+  assert.deepEqual([params.first, params.empty], ['master-2', ['master-0']]);
   await complete(t);
   await lab.kubectl(['get', 'configmap', 'before-the-outage']);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertHealthyAndClean(fixture);
 });
 

@@ -8,12 +8,12 @@ import { certificatesFor, etcdMaster, healthyCluster, knownValue, podOf } from '
 const newMemberId = 'a3f1c2d4e5b60718';
 
 /** The cluster after a replacement: a new member with the old name at the new address. */
-export function replaced({ pins }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
-  const { node, addresses, member } = pins.target;
+export function replaced({ pins: params }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
+  const { node, addresses, member } = params.target;
   const [address = ''] = addresses;
   const observation = healthyCluster();
   const old = knownValue(etcdMaster(observation, node).view.self).memberId;
-  const id = member && pins.strategy !== 'replace' ? member.id : newMemberId;
+  const id = member && params.strategy !== 'replace' ? member.id : newMemberId;
   const wasAt = knownValue(etcdMaster(observation, node).node).internalIps[0] ?? '';
   const text = JSON.stringify(observation.masters).replaceAll(old, id).replaceAll(wasAt, address);
   observation.masters = JSON.parse(text);

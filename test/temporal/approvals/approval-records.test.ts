@@ -113,14 +113,17 @@ describe("a worker's record of approvals", { concurrency: 6 }, () => {
   });
 
   it('does not believe a plan that understates its risk', () => {
-    const pins = { runId: 'abc', scripts: {}, admin: { path: '/admin', sha256: '' } };
+    const params = { runId: 'abc', scripts: {}, admin: { path: '/admin', sha256: '' } };
     const steps = [{ id: 'admin-bootstrap', risk: 'reversible' }];
-    assert.equal(approvalsNeeded({ runbook: 'KubeletAuthRecovery', steps, pins } as never, defaultPolicy), 2);
+    assert.equal(
+      approvalsNeeded({ runbook: 'KubeletAuthRecovery', steps, pins: params } as never, defaultPolicy),
+      2,
+    );
     const restore = {
       runbook: 'EtcdQuorumRestore',
       steps: [],
       votesAtLeast: 1,
-      pins: { ...pins, fenced: [], silent: [] },
+      pins: { ...params, fenced: [], silent: [] },
     };
     assert.equal(approvalsNeeded(restore as never, defaultPolicy), 2);
   });

@@ -71,8 +71,8 @@ export const incidents: Record<string, Record<string, Incident>> = {
     'another address': {
       cluster: withFault('master-reinstalled'),
       request: { node: 'master-1', replace: { with: '10.78.0.24' } },
-      async afterwards({ name }, { pins }, client) {
-        const guard = client.workflow.getHandle(`replaced/${name}/${pins.runId}`);
+      async afterwards({ name }, { pins: params }, client) {
+        const guard = client.workflow.getHandle(`replaced/${name}/${params.runId}`);
         await guard.result();
         await recordHistory(guard, 'replaced-master-guard');
       },
@@ -137,9 +137,9 @@ export const incidents: Record<string, Record<string, Incident>> = {
     'a master returns later': {
       cluster: (name) => afterOutage(name, 'runs', 'lost', 'off'),
       outcome: 'owed',
-      afterwards(cluster, { pins }, client) {
+      afterwards(cluster, { pins: params }, client) {
         Object.assign(etcdMasterIn(cluster as TestEtcd, 'master-2'), { ssh: true, stopped: false });
-        return client.workflow.result(guardWorkflowId(cluster.name, pins.runId));
+        return client.workflow.result(guardWorkflowId(cluster.name, params.runId));
       },
     },
     rollback: { cluster: lostQuorum, abortAt: 'fenceMasters' },

@@ -36,9 +36,9 @@ test('a run that ends at its first approval request reports no changes, and the 
     (state: RunState) => stopped(state, abort),
   ];
   for (const end of endings) {
-    const { sentence, handOver } = end(waitingRun());
+    const { sentence, handOver: nextStep } = end(waitingRun());
     assert.match(sentence, /No changes were made\.$/);
-    assert.match(handOver ?? '', /To propose the plan again, run "cpr recover lab"/);
+    assert.match(nextStep ?? '', /To propose the plan again, run "cpr recover lab"/);
     assert.match(end(cleanup()).handOver ?? '', /To propose the plan again, run "cpr clean lab"/);
   }
 });
@@ -57,18 +57,18 @@ test('a run that was reset never claims that it made no changes', () => {
 });
 
 test('an abort of KubeletAuthRecovery reports a complete rollback', () => {
-  const { sentence, handOver } = stopped(withSteps(waitingRun(), 'undone', 'undone'), abort);
+  const { sentence, handOver: nextStep } = stopped(withSteps(waitingRun(), 'undone', 'undone'), abort);
   assert.match(sentence, /The run's changes were rolled back\.$/);
-  assert.match(handOver ?? '', /original bootstrap kubeconfig, if any, is restored/);
+  assert.match(nextStep ?? '', /original bootstrap kubeconfig, if any, is restored/);
 });
 
 test('an abort of Cleanup lists the completed and the possibly incomplete steps', () => {
-  const { sentence, handOver } = stopped(withSteps(cleanup(), 'done', 'blocked'), abort);
+  const { sentence, handOver: nextStep } = stopped(withSteps(cleanup(), 'done', 'blocked'), abort);
   assert.match(sentence, /Completed and not rolled back: bootstrap\./);
   assert.match(sentence, /Possibly incomplete and not rolled back: conclude-0b1c2d3e4f50\./);
   assert.doesNotMatch(sentence, /No changes were made/);
-  assert.match(handOver ?? '', /cpr clean lab/);
-  assert.doesNotMatch(handOver ?? '', /bootstrap kubeconfig|cpr recover/);
+  assert.match(nextStep ?? '', /cpr clean lab/);
+  assert.doesNotMatch(nextStep ?? '', /bootstrap kubeconfig|cpr recover/);
 });
 
 test('a step that was postponed before it started, or had nothing to do, counts as no change', () => {
@@ -104,8 +104,8 @@ test('if approvals are not configured, the outcome names both modes and the comm
   ] as const) {
     const { verdict } = state;
     assert.ok(verdict?.kind === 'proceed');
-    const { handOver = '' } = approvalsNotConfigured(state, verdict);
+    const { handOver: nextStep = '' } = approvalsNotConfigured(state, verdict);
     for (const wanted of ['approvals: signed', 'approvals: open', 'cpr explain choosing-a-mode', command])
-      assert.ok(handOver.includes(wanted), wanted);
+      assert.ok(nextStep.includes(wanted), wanted);
   }
 });

@@ -31,7 +31,7 @@ const justNowMs = 3000;
 
 async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
   if (Math.abs(Date.now() - (run.notPausedAt ?? 0)) <= justNowMs) return 'not';
-  let reading = await readBrake(run.state.cluster);
+  let reading = await readPause(run.state.cluster);
   if (reading.state === 'off') return 'not';
   let shown: Shown | undefined;
   while (reading.state !== 'off' && !isNotNeeded()) {
@@ -68,7 +68,7 @@ function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before
     : before;
 }
 
-export async function readBrake(cluster: string): Promise<PauseReading> {
+export async function readPause(cluster: string): Promise<PauseReading> {
   const workflowId = pauseWorkflowId(cluster);
   try {
     return await readPauseOf(workflowId);

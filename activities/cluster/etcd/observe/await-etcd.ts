@@ -136,11 +136,11 @@ function startOfLastCheck(endsAt: number, checkDurationMs: number): number {
 }
 
 function checkerFor(access: ClusterAccess, input: AwaitEtcdInput): Checker {
-  const { goal, pins } = input;
+  const { goal, pins: params } = input;
   if (goal === 'revision') return () => withApiReader(access, (api) => checkRevision(api, input));
-  if (goal === 'rolled-out') return () => withApiReader(access, (api) => checkRollout(api, pins));
-  if (goal === 'voter') return (full) => (full ? checkVoterAndMachine : checkVoter)(access, pins);
-  return createRecoveryChecker(access, pins);
+  if (goal === 'rolled-out') return () => withApiReader(access, (api) => checkRollout(api, params));
+  if (goal === 'voter') return (full) => (full ? checkVoterAndMachine : checkVoter)(access, params);
+  return createRecoveryChecker(access, params);
 }
 
 async function withApiReader<T>(
@@ -155,13 +155,16 @@ async function withApiReader<T>(
   }
 }
 
-async function checkRevision(api: ApiSession, { pins, after = 0 }: AwaitEtcdInput): Promise<CheckResult> {
+async function checkRevision(
+  api: ApiSession,
+  { pins: params, after = 0 }: AwaitEtcdInput,
+): Promise<CheckResult> {
   const at = new Date().toISOString();
   const [operator, target] = await Promise.all([
     readOperator(api),
-    readNodeAndCertificates(api, pins.target.node),
+    readNodeAndCertificates(api, params.target.node),
   ]);
-  const missing = missingForRevision({ operator, target }, { after, pins, at });
+  const missing = missingForRevision({ operator, target }, { after, pins: params, at });
   const newest = operator.known ? operator.value.latestAvailableRevision : after;
   return { missing, proofs: [`revision ${newest} is available`] };
 }
@@ -240,10 +243,10 @@ function unsettled({ masters }: ClusterConnection, operator: Reading<EtcdOperato
 }
 
 function timeoutError(
-  { goal, timeoutMs, soakMs, pins }: AwaitEtcdInput,
+  { goal, timeoutMs, soakMs, pins: params }: AwaitEtcdInput,
   { missing, machine }: CheckResult,
 ): Error {
-  const what = `etcd on ${pins.target.node}: ${notReached[goal]} after ${timeoutMs / 1000} s`;
+  const what = `etcd on ${params.target.node}: ${notReached[goal]} after ${timeoutMs / 1000} s`;
   return machine === undefined
     ? failure('NotYetHealthy', `${what}: ${describeUnmet({ missing }, soakMs)}`)
     : failure('MachineNotFollowing', `${what}: ${machine}`);

@@ -13,7 +13,7 @@ import {
 import { confirmations, downtime, inWords, lossText, warnings } from './text.ts';
 
 export function planQuorumRestore(input: QuorumActivityInput, because: string): QuorumPlan {
-  const { cluster, pins } = input;
+  const { cluster, pins: params } = input;
   return {
     runbook: 'EtcdQuorumRestore',
     cluster,
@@ -21,15 +21,15 @@ export function planQuorumRestore(input: QuorumActivityInput, because: string): 
     because,
     votesAtLeast: quorumRestoreApprovals,
     steps: planSteps(quorumSteps, input, cluster),
-    proof: successCriteria(pins),
+    proof: successCriteria(params),
     residualRisk: [
-      lossText(pins),
-      ...downtime(pins),
-      ...confirmations(pins),
-      ...warnings(pins),
-      ...otherRisks(pins),
+      lossText(params),
+      ...downtime(params),
+      ...confirmations(params),
+      ...warnings(params),
+      ...otherRisks(params),
     ],
-    pins,
+    pins: params,
   };
 }
 

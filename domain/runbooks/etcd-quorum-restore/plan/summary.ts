@@ -30,61 +30,61 @@ const singleMaster: typeof severalMasters = {
   result: 'is running again',
 };
 
-function wordingFor(pins: QuorumPlan['pins']): typeof severalMasters {
-  return masterCount(pins) === 1 ? singleMaster : severalMasters;
+function wordingFor(params: QuorumPlan['pins']): typeof severalMasters {
+  return masterCount(params) === 1 ? singleMaster : severalMasters;
 }
 
-export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSummary, 'steps'> {
-  const { title, problem, success } = wordingFor(pins);
+export function summaryOfQuorumPlan({ because, pins: params }: QuorumPlan): Omit<PlanSummary, 'steps'> {
+  const { title, problem, success } = wordingFor(params);
   const common = {
     title,
     problem: `${problem} ${because}`,
-    impact: [lossText(pins), ...downtime(pins), ...confirmations(pins), ...warnings(pins)].join(' '),
+    impact: [lossText(params), ...downtime(params), ...confirmations(params), ...warnings(params)].join(' '),
     success,
   };
-  const members = listOf(membersAtEnd(pins));
-  if (!pins.restore)
+  const members = listOf(membersAtEnd(params));
+  if (!params.restore)
     return {
       ...common,
       plan: `Start etcd on ${members} with the existing data.`,
       done: `Started etcd on ${members} with the existing data.`,
       afterwards: 'Find out why etcd was stopped.',
     };
-  const source = sourceText(pins.restore.source);
+  const source = sourceText(params.restore.source);
   const others =
-    joining(pins).length > 0 ? ` Then ${restoreOn(pins).describeJoin(listOf(joining(pins)))}.` : '';
+    joining(params).length > 0 ? ` Then ${restoreOn(params).describeJoin(listOf(joining(params)))}.` : '';
   return {
     ...common,
-    restorePoint: pins.restore.source.until,
+    restorePoint: params.restore.source.until,
     plan: `Quarantine the old data and start a new cluster from ${source}.${others}`,
     done: `Old data quarantined, new cluster restored from ${source}.`,
-    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${restoreOn(pins).afterwards}`,
+    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${restoreOn(params).afterwards}`,
   };
 }
 
-export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
-  const sentence = `etcd in ${cluster} ${wordingFor(pins).result} on ${listOf(membersAtEnd(pins))}. ${lossText(pins)}`;
-  const missing = withoutMember(pins);
-  if (endsHealthy(pins)) return { sentence };
+export function achievedBy({ cluster, pins: params }: QuorumPlan): PlanResult {
+  const sentence = `etcd in ${cluster} ${wordingFor(params).result} on ${listOf(membersAtEnd(params))}. ${lossText(params)}`;
+  const missing = withoutMember(params);
+  if (endsHealthy(params)) return { sentence };
   if (missing.length === 0) {
     const what =
-      remainingAlarms(pins).length > 0
-        ? `Clearing the ${listOf(remainingAlarms(pins))} alarm`
-        : `A client certificate for the kubelet on ${listOf(pins.unauthenticated ?? [])}`;
+      remainingAlarms(params).length > 0
+        ? `Clearing the ${listOf(remainingAlarms(params))} alarm`
+        : `A client certificate for the kubelet on ${listOf(params.unauthenticated ?? [])}`;
     return { sentence, serving: true, owed: { what, keptBy: 'the health check' } };
   }
-  const healthy = membersAtEnd(pins).length;
+  const healthy = membersAtEnd(params).length;
   const tolerates =
-    toleranceOf(pins.restore ? healthy : masterCount(pins), healthy) > 0
+    toleranceOf(params.restore ? healthy : masterCount(params), healthy) > 0
       ? 'tolerates fewer failures'
       : 'cannot tolerate any failure';
   const what = `A member on ${listOf(missing)}: until it joins, etcd ${tolerates}`;
-  const [keptBy, nextStep] = pins.restore
+  const [keptBy, nextStep] = params.restore
     ? [
-        `workflow ${guardWorkflowId(cluster, pins.runId)}`,
-        pins.silent.length === 0
+        `workflow ${guardWorkflowId(cluster, params.runId)}`,
+        params.silent.length === 0
           ? 'Each master joins once its kubelet has a client certificate.'
-          : `If ${pins.silent[0]} is gone for good, replace it: \`${replaceCommand(cluster, pins.silent[0]!)}\`. Otherwise, power it on while a cpr worker is running, one master at a time. The fencing workflow quarantines its old data and lets it rejoin.`,
+          : `If ${params.silent[0]} is gone for good, replace it: \`${replaceCommand(cluster, params.silent[0]!)}\`. Otherwise, power it on while a cpr worker is running, one master at a time. The fencing workflow quarantines its old data and lets it rejoin.`,
       ]
     : ['the health check', `"cpr recover ${cluster}" replaces that member once its master is reachable.`];
   return { sentence, serving: true, owed: { what, keptBy }, handOver: nextStep };

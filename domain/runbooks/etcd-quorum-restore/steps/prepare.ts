@@ -25,13 +25,13 @@ const titles = {
 
 export const prepare: QuorumStep = {
   id: 'prepare',
-  title: ({ pins }) => titles[pins.restore!.source.way],
-  when: ({ pins }) => pins.restore !== undefined,
-  text: ({ pins, pins: { restore, first } }) => ({
+  title: ({ pins: params }) => titles[params.restore!.source.way],
+  when: ({ pins: params }) => params.restore !== undefined,
+  text: ({ pins: params, pins: { restore, first } }) => ({
     sentence: `Prepare the new data from ${sourceText(restore!.source)}, without stopping anything`,
     target: first,
     changes: {
-      what: `${quarantineDirectory(pins, first)}/restored on ${first}`,
+      what: `${quarantineDirectory(params, first)}/restored on ${first}`,
       from: 'absent',
       to: `a single member with a new cluster token, at revision ${restore!.raisedTo}; earlier revisions are marked as compacted`,
     },
@@ -46,7 +46,7 @@ export const prepare: QuorumStep = {
 export const noteLoss: QuorumStep = {
   id: 'note-loss',
   title: 'List changes that will be lost',
-  when: ({ pins }) => pins.restore?.source.until !== undefined,
+  when: ({ pins: params }) => params.restore?.source.until !== undefined,
   text: ({ pins: { runId } }) => ({
     sentence: 'List changes made after the restore point, while the kubelets are still running their pods',
     changes: {
@@ -64,24 +64,24 @@ export const noteLoss: QuorumStep = {
 export const fence: QuorumStep = {
   id: 'fence',
   title: 'Stop etcd and quarantine the old data',
-  when: ({ pins }) => pins.fenced.length > 0,
-  text: ({ pins, pins: { fenced } }) => {
-    const kubeletRestart = platformOf(pins).members.startsWithoutData
+  when: ({ pins: params }) => params.fenced.length > 0,
+  text: ({ pins: params, pins: { fenced } }) => {
+    const kubeletRestart = platformOf(params).members.startsWithoutData
       ? '; the kubelet is restarted, so that it cannot start etcd again'
       : '';
-    const staysStopped = platformOf(pins).members.startsWithoutData
+    const staysStopped = platformOf(params).members.startsWithoutData
       ? '; etcd stays stopped on a master without data'
       : '';
     return {
       sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
       changes: fenced.map((node) => ({
-        what: `${dataDirectory(pins, node)}/member and the etcd manifest on ${node}`,
+        what: `${dataDirectory(params, node)}/member and the etcd manifest on ${node}`,
         from: 'in place, if they exist',
-        to: `in ${quarantineDirectory(pins, node)}${kubeletRestart}`,
+        to: `in ${quarantineDirectory(params, node)}${kubeletRestart}`,
       })),
       undo: `move the data and manifests back${staysStopped}`,
       proof:
-        masterCount(pins) === 1
+        masterCount(params) === 1
           ? 'the master has no data directory and no listening etcd'
           : 'none of these masters has a data directory or a listening etcd',
     };
@@ -94,12 +94,12 @@ export const fence: QuorumStep = {
 
 export const fenceOnReturn: QuorumStep = {
   id: 'guard',
-  title: ({ pins }) => `Fence ${listOf(joiningLater(pins))} when reachable`,
-  when: ({ pins }) => joiningLater(pins).length > 0,
-  text: ({ cluster, pins }) => ({
-    sentence: `Fence ${listOf(joiningLater(pins))} as soon as SSH responds there, even after this run has finished`,
+  title: ({ pins: params }) => `Fence ${listOf(joiningLater(params))} when reachable`,
+  when: ({ pins: params }) => joiningLater(params).length > 0,
+  text: ({ cluster, pins: params }) => ({
+    sentence: `Fence ${listOf(joiningLater(params))} as soon as SSH responds there, even after this run has finished`,
     changes: {
-      what: `workflow ${guardWorkflowId(cluster, pins.runId)}`,
+      what: `workflow ${guardWorkflowId(cluster, params.runId)}`,
       from: 'absent',
       to: 'running; without further approval, it quarantines the old data and lets the master join',
     },
@@ -113,6 +113,6 @@ export function restoreSnapshotNote({ first, runId }: QuorumParameters): string 
   return `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${deletionHint(first, directory)}`;
 }
 
-export function oldDataNote(pins: QuorumParameters, directory: string, nodes: string): string {
-  return `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory, pins)} ${deletionHint('each', directory)}`;
+export function oldDataNote(params: QuorumParameters, directory: string, nodes: string): string {
+  return `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory, params)} ${deletionHint('each', directory)}`;
 }

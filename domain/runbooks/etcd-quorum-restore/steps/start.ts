@@ -20,15 +20,15 @@ const advice = () =>
 
 export const restore: QuorumStep = {
   id: 'restore',
-  title: ({ pins }) => `Start the new cluster on ${pins.first}`,
-  when: ({ pins }) => pins.restore !== undefined,
-  text: ({ pins }) => ({
-    sentence: `Start the new cluster on ${pins.first} with the restored data`,
-    target: pins.first,
+  title: ({ pins: params }) => `Start the new cluster on ${params.first}`,
+  when: ({ pins: params }) => params.restore !== undefined,
+  text: ({ pins: params }) => ({
+    sentence: `Start the new cluster on ${params.first} with the restored data`,
+    target: params.first,
     changes: {
       what: 'cluster data',
       from: 'in quarantine',
-      to: ['restored.', lossText(pins), ...confirmations(pins)].join(' '),
+      to: ['restored.', lossText(params), ...confirmations(params)].join(' '),
     },
     risk: 'break-glass',
     pointOfNoReturn: true,
@@ -41,19 +41,19 @@ export const restore: QuorumStep = {
 
 export const startMembers: QuorumStep = {
   id: 'start-members',
-  title: ({ pins }) => `Start etcd on ${listOf(membersAtEnd(pins))}`,
-  when: ({ pins }) => pins.restore === undefined,
-  text: ({ pins }) => {
-    const running = masterCount(pins) === 1 ? 'running' : 'quorum';
+  title: ({ pins: params }) => `Start etcd on ${listOf(membersAtEnd(params))}`,
+  when: ({ pins: params }) => params.restore === undefined,
+  text: ({ pins: params }) => {
+    const running = masterCount(params) === 1 ? 'running' : 'quorum';
     return {
-      sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
+      sentence: `Start etcd on ${listOf(membersAtEnd(params))} with the existing data`,
       changes: {
-        what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
-        from: masterCount(pins) === 1 ? 'stopped' : 'no quorum',
+        what: listOf(params.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
+        from: masterCount(params) === 1 ? 'stopped' : 'no quorum',
         to: [
           `${running}; a quarantined directory is started from a copy.`,
-          lossText(pins),
-          ...confirmations(pins),
+          lossText(params),
+          ...confirmations(params),
         ].join(' '),
       },
       risk: 'break-glass',
@@ -69,18 +69,18 @@ export const startMembers: QuorumStep = {
 export const api: QuorumStep = {
   id: 'api',
   title: 'Wait for the API',
-  text: ({ pins }) => {
-    const other = restartedApiServers(pins).length > 0 ? 'other ' : '';
-    const read = masterCount(pins) === 1 ? 'from etcd' : 'that requires quorum';
+  text: ({ pins: params }) => {
+    const other = restartedApiServers(params).length > 0 ? 'other ' : '';
+    const read = masterCount(params) === 1 ? 'from etcd' : 'that requires quorum';
     return {
       sentence: 'Wait for the API to respond and for etcd to have a leader',
       changes: [
         {
-          what: `failed containers of ${restoreOn(pins).controlPlaneContainers}`,
+          what: `failed containers of ${restoreOn(params).controlPlaneContainers}`,
           from: 'in restart backoff, which can take minutes',
           to: 'removed, so that the kubelet skips the backoff',
         },
-        ...restartedApiServers(pins).map((node) => ({
+        ...restartedApiServers(params).map((node) => ({
           what: `kube-apiserver on ${node}`,
           from: 'caching the old data',
           to: 'restarted',
@@ -88,7 +88,7 @@ export const api: QuorumStep = {
       ],
       undo: `not needed: ${other}running containers are not affected`,
       proof:
-        remainingAlarms(pins).length > 0
+        remainingAlarms(params).length > 0
           ? 'etcd has a leader'
           : `the API serves a read ${read}, and etcd commits writes without an alarm`,
     };
@@ -100,14 +100,14 @@ export const api: QuorumStep = {
 
 export const join: QuorumStep = {
   id: 'join',
-  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === join.id,
-  text: ({ pins }) => {
-    const inTurn = joining(pins).length > 1 ? ', one at a time' : '';
+  title: ({ pins: params }) => `Add ${listOf(joining(params))} to the new cluster`,
+  when: ({ pins: params }) => joining(params).length > 0 && restoreOn(params).joinStep === join.id,
+  text: ({ pins: params }) => {
+    const inTurn = joining(params).length > 1 ? ', one at a time' : '';
     return {
-      sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${inTurn}`,
+      sentence: `Add ${listOf(joining(params))} to the new cluster through the operator${inTurn}`,
       changes: [
-        ...joining(pins).map((node) => ({
+        ...joining(params).map((node) => ({
           what: `etcd on ${node}`,
           from: 'no manifest, no data',
           to: 'a learner, promoted as soon as it has caught up',
@@ -119,7 +119,7 @@ export const join: QuorumStep = {
         },
       ],
       undo: 'not needed: the members stay, and a watchdog reverts the override',
-      proof: `${pins.first} lists each of them as a voter`,
+      proof: `${params.first} lists each of them as a voter`,
     };
   },
   script: 'release-etcd.sh',
@@ -130,20 +130,20 @@ export const join: QuorumStep = {
 
 export const addMembers: QuorumStep = {
   id: 'add-members',
-  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  when: ({ pins }) => joining(pins).length > 0 && restoreOn(pins).joinStep === addMembers.id,
-  text: ({ pins }) => ({
-    sentence: `Add ${listOf(joining(pins))} to the new cluster, each as a learner that is promoted once it has caught up`,
-    changes: joining(pins).map((node) => ({
+  title: ({ pins: params }) => `Add ${listOf(joining(params))} to the new cluster`,
+  when: ({ pins: params }) => joining(params).length > 0 && restoreOn(params).joinStep === addMembers.id,
+  text: ({ pins: params }) => ({
+    sentence: `Add ${listOf(joining(params))} to the new cluster, each as a learner that is promoted once it has caught up`,
+    changes: joining(params).map((node) => ({
       what: `etcd on ${node}`,
       from: 'no manifest, no data',
-      to: `a voter at ${peerUrlOf(pins, node)}. Its manifest joins the existing cluster, and its API server is restarted`,
+      to: `a voter at ${peerUrlOf(params, node)}. Its manifest joins the existing cluster, and its API server is restarted`,
     })),
     undo: 'not needed: the members stay',
-    proof: `${pins.first} lists each of them as a voter`,
+    proof: `${params.first} lists each of them as a voter`,
   }),
   script: etcdScripts.join,
   alsoRuns: [etcdScripts.addLearner, 'promote-learner.sh'],
-  advice: ({ pins }) =>
-    `etcd is serving on ${pins.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(pins, pins.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
+  advice: ({ pins: params }) =>
+    `etcd is serving on ${params.first}. Check etcd on the joining master with \`crictl logs\`, and its connection to ${peerUrlOf(params, params.first)}. Its etcd must not be of an older minor version. Then retry. Do not put a quarantined manifest back: without data, it can start a second cluster.`,
 };

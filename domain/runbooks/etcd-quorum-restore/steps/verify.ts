@@ -12,13 +12,13 @@ import { restoreOn } from '../platforms.ts';
 export const verifyServing: QuorumStep = {
   id: 'verify-serving',
   title: 'Verify that API servers and controllers match etcd',
-  when: ({ pins }) => remainingAlarms(pins).length === 0,
-  text: ({ pins }) => {
-    const andMembers = masterCount(pins) === 1 ? '' : ', and that all members agree';
+  when: ({ pins: params }) => remainingAlarms(params).length === 0,
+  text: ({ pins: params }) => {
+    const andMembers = masterCount(params) === 1 ? '' : ', and that all members agree';
     return {
       sentence: `Verify that API servers and controllers match etcd${andMembers}`,
       undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
-      proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(pins).layout.adminKubeconfigName}`,
+      proof: `names and versions match for eight kinds of objects, queried on each master with its own ${platformOf(params).layout.adminKubeconfigName}`,
     };
   },
   script: 'compare-api.sh',
@@ -35,24 +35,24 @@ export function verifiesMembers(params: QuorumParameters): boolean {
 
 export const verifyMembers: QuorumStep = {
   id: 'verify',
-  title: ({ pins }) => `Verify that all ${inWords(pins)} members are healthy`,
-  when: ({ pins }) => verifiesMembers(pins),
-  text: ({ pins }) => ({
-    sentence: restoreOn(pins).verifyMembers.sentence(inWords(pins)),
+  title: ({ pins: params }) => `Verify that all ${inWords(params)} members are healthy`,
+  when: ({ pins: params }) => verifiesMembers(params),
+  text: ({ pins: params }) => ({
+    sentence: restoreOn(params).verifyMembers.sentence(inWords(params)),
     proof: 'the success criteria of EtcdRecovery hold for the soak time',
   }),
   alsoRuns: ['observe-etcd.sh'],
   verifies: true,
-  advice: ({ pins }) => restoreOn(pins).verifyMembers.advice,
+  advice: ({ pins: params }) => restoreOn(params).verifyMembers.advice,
 };
 
 export const verifyPlatform: QuorumStep = {
   id: 'verify-platform',
-  title: ({ pins }) => restoreOn(pins).verifyPlatform.title,
-  when: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
-  text: ({ pins }) => restoreOn(pins).verifyPlatform.text,
+  title: ({ pins: params }) => restoreOn(params).verifyPlatform.title,
+  when: ({ pins: params }) => params.restore !== undefined && endsHealthy(params),
+  text: ({ pins: params }) => restoreOn(params).verifyPlatform.text,
   alsoRuns: ['observe-kubelet.sh'],
   verifies: true,
-  advice: ({ pins }) =>
-    `etcd and the API work. ${restoreOn(pins).afterwards} Then retry, or skip this step if ${restoreOn(pins).verifyPlatform.skipIf}.`,
+  advice: ({ pins: params }) =>
+    `etcd and the API work. ${restoreOn(params).afterwards} Then retry, or skip this step if ${restoreOn(params).verifyPlatform.skipIf}.`,
 };

@@ -105,9 +105,9 @@ function versionRisks(versions: string[], replaces: boolean): string[] {
   });
 }
 
-export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }: EtcdPlan) {
-  const { cause } = pins;
-  const { plan, done } = recoveryOn(pins).describe(pins);
+export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins: params }: EtcdPlan) {
+  const { cause } = params;
+  const { plan, done } = recoveryOn(params).describe(params);
   const rolls = steps.some(({ id }) => id === 'await-rollout');
   return {
     title: `etcd on ${target} ${faults[cause]}`,
@@ -119,7 +119,7 @@ export function summaryOfEtcdPlan({ target, because, steps, residualRisk, pins }
       ...residualRisk.filter((risk) => risk.startsWith('Until ')),
       ...(rolls ? ['The operator restarts etcd on the masters, one at a time.'] : []),
     ].join(' '),
-    success: `Recovered when all ${pins.survivors.length + 1} members are healthy and have the same data.`,
+    success: `Recovered when all ${params.survivors.length + 1} members are healthy and have the same data.`,
     afterwards:
       cause === 'address-changed'
         ? 'Find out why the address changed, and what still uses the old address.'

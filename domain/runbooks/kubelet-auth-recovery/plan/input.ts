@@ -17,9 +17,9 @@ export interface KubeletPlanInput {
 }
 
 /** The kubelet's own credentials with cluster-admin, except the kubeconfig that another step replaces. */
-export function adminFilesToRemove({ kubelet, pins }: KubeletPlanInput): string[] {
+export function adminFilesToRemove({ kubelet, pins: params }: KubeletPlanInput): string[] {
   const { bootstrap, kubeconfig } = pathsOf(kubelet);
-  const replaced = platformOf(pins).credentials.keepsBootstrapKubeconfig ? bootstrap : kubeconfig;
+  const replaced = platformOf(params).credentials.keepsBootstrapKubeconfig ? bootstrap : kubeconfig;
   return removableAdminFiles(kubelet).filter((path) => path !== replaced);
 }
 
@@ -41,12 +41,12 @@ function isReadByKubelet({ kubelet }: Pick<KubeletPlanInput, 'kubelet'>): boolea
   );
 }
 
-export function finalizesCredentials({ kubelet, pins }: KubeletPlanInput): boolean {
-  if (pins.bootstrapOwed || strategyOf(pins) === 'adminKubeconfig') return false;
+export function finalizesCredentials({ kubelet, pins: params }: KubeletPlanInput): boolean {
+  if (params.bootstrapOwed || strategyOf(params) === 'adminKubeconfig') return false;
   return (
-    strategyOf(pins) === 'newBootstrapToken' ||
-    strategyOf(pins) === 'adminBootstrap' ||
-    lacksDurableBootstrap(kubelet, pins.server, pins)
+    strategyOf(params) === 'newBootstrapToken' ||
+    strategyOf(params) === 'adminBootstrap' ||
+    lacksDurableBootstrap(kubelet, params.server, params)
   );
 }
 

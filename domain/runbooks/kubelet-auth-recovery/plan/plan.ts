@@ -10,7 +10,7 @@ import type { KubeletPlanInput } from './input.ts';
 import type { KubeletPlan } from './parameters.ts';
 
 export function planRecovery(input: KubeletPlanInput): KubeletPlan {
-  const { cluster, node, because, pins } = input;
+  const { cluster, node, because, pins: params } = input;
   return {
     runbook: 'KubeletAuthRecovery',
     cluster,
@@ -19,29 +19,31 @@ export function planRecovery(input: KubeletPlanInput): KubeletPlan {
     steps: planSteps(stepsByStrategy[strategyOf(input.pins)], input, node),
     proof: successCriteria(input),
     residualRisk: residualRiskOf(input),
-    pins,
+    pins: params,
   };
 }
 
-function successCriteria({ pins }: KubeletPlanInput): string[] {
-  const serving = pins.cannotReport
+function successCriteria({ pins: params }: KubeletPlanInput): string[] {
+  const serving = params.cannotReport
     ? ['the kubelet responds']
     : [
         'the Lease is fresh and the Node is Ready',
         'every manifest has a mirror pod with a matching hash and a status newer than the restart',
         'etcd and the API server are healthy on this master',
       ];
-  if (strategyOf(pins) === 'adminKubeconfig') return serving;
-  const andAuthenticated = pins.cannotReport ? '' : ', and the API server authenticates it as that identity';
+  if (strategyOf(params) === 'adminKubeconfig') return serving;
+  const andAuthenticated = params.cannotReport
+    ? ''
+    : ', and the API server authenticates it as that identity';
   const criteria = [
-    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName})${andAuthenticated}`,
-    `the kubeconfig is canonical and points to ${pins.server}`,
+    `the kubelet has its own certificate (O=system:nodes, CN=${params.csr.commonName})${andAuthenticated}`,
+    `the kubeconfig is canonical and points to ${params.server}`,
     ...serving,
   ];
-  if (!pins.bootstrapOwed && platformOf(pins).credentials.keepsBootstrapKubeconfig)
+  if (!params.bootstrapOwed && platformOf(params).credentials.keepsBootstrapKubeconfig)
     criteria.push('the bootstrap kubeconfig is accepted and its credential does not expire');
   criteria.push('no temporary credential or system:masters certificate remains');
-  if (pins.platform)
+  if (params.platform)
     criteria.push(
       'the operators are stable: guard pods ready, revisions equal, nothing degraded, metal3 available',
     );
@@ -49,19 +51,19 @@ function successCriteria({ pins }: KubeletPlanInput): string[] {
 }
 
 function residualRiskOf(input: KubeletPlanInput): string[] {
-  const { node, pins } = input;
+  const { node, pins: params } = input;
   return [
-    ...kubeletDowntime(pins),
-    ...priorFaultRisks(node, pins),
+    ...kubeletDowntime(params),
+    ...priorFaultRisks(node, params),
     ...strategyRisks(input),
-    `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
+    `The backup ${backupDirectory(params.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
     'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
   ];
 }
 
 function strategyRisks(input: KubeletPlanInput): string[] {
-  const { node, pins } = input;
+  const { node, pins: params } = input;
   const risks: Partial<Record<KubeletStrategy, string[]>> = {
     signWithLocalCa: [
       `A certificate cannot be revoked. The new one is valid for up to one year, and an earlier certificate of ${node} stays valid until it expires.`,
@@ -78,14 +80,14 @@ function strategyRisks(input: KubeletPlanInput): string[] {
     ],
   };
   const followUp = `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`;
-  return risks[strategyOf(input.pins)] ?? (pins.bootstrapOwed ? [followUp] : []);
+  return risks[strategyOf(input.pins)] ?? (params.bootstrapOwed ? [followUp] : []);
 }
 
-export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPlan) {
-  const { platform } = pins;
-  const strategy = strategyOf(pins);
+export function summaryOfKubeletPlan({ target, because, steps, pins: params }: KubeletPlan) {
+  const { platform } = params;
+  const strategy = strategyOf(params);
   const restarts = steps.some(({ id }) => id === 'restart');
-  const served = pins.cannotReport
+  const served = params.cannotReport
     ? `the kubelet on ${target} runs with a valid certificate`
     : `${target} is Ready and its pods are running again`;
   const andOperators = platform ? ', and no operator is degraded' : '';
@@ -104,8 +106,8 @@ export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPl
       ...(strategy === 'adminBootstrap' || strategy === 'adminKubeconfig'
         ? ['Until cluster-admin is removed, anyone who can read the files on this node has cluster-admin.']
         : []),
-      ...kubeletDowntime(pins),
-      ...priorFaultRisks(target, pins),
+      ...kubeletDowntime(params),
+      ...priorFaultRisks(target, params),
     ].join(' '),
     success:
       strategy === 'adminKubeconfig'

@@ -13,12 +13,12 @@ import { strategyOf } from '../strategies/strategy.ts';
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
   title: 'Install a one-hour bootstrap credential',
-  text: ({ node, pins }) => ({
+  text: ({ node, pins: params }) => ({
     sentence: `Install a one-hour bootstrap credential on ${node}`,
     changes: {
       what: bootstrapPath,
-      from: describeBootstrap(pins.bootstrapSha256),
-      to: `one-hour token for ${bootstrapRequester}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+      from: describeBootstrap(params.bootstrapSha256),
+      to: `one-hour token for ${bootstrapRequester}, server ${params.server}, CA SHA-256 ${params.caSha256}`,
     },
     undo: 'the bootstrap kubeconfig is restored from the backup',
     proof: 'the API server accepts the new kubeconfig from the node',
@@ -31,7 +31,7 @@ const finalization: KubeletStep = {
   id: 'graduate',
   title: 'Install a long-lived bootstrap kubeconfig',
   text: (input) => {
-    const { node, pins } = input;
+    const { node, pins: params } = input;
     const isBeforePointOfNoReturn =
       finalizesCredentialsFirst(input) || !(restarts(input) || removesAdmin(input));
     return {
@@ -39,7 +39,7 @@ const finalization: KubeletStep = {
       changes: {
         what: bootstrapPath,
         from: describeReplacedBootstrap(input),
-        to: describeDurableBootstrap(pins),
+        to: describeDurableBootstrap(params),
       },
       undo: isBeforePointOfNoReturn
         ? 'the bootstrap kubeconfig is restored from the backup'

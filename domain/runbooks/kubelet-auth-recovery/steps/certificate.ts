@@ -8,9 +8,9 @@ import { describeCertificate } from './restart.ts';
 
 /** Steps that relink an existing certificate, request one for a new key, or sign one with the local CA. */
 
-const csrAdvice: KubeletStep['advice'] = ({ target, pins }, errorType) =>
+const csrAdvice: KubeletStep['advice'] = ({ target, pins: params }, errorType) =>
   errorType === 'CsrDenied'
-    ? `The CSR was denied or failed. Find out why, then delete it (kubectl delete csr ${manualCsrName(pins.runId, target)}) or wait an hour for Kubernetes to delete it. Then retry to resubmit the same CSR.`
+    ? `The CSR was denied or failed. Find out why, then delete it (kubectl delete csr ${manualCsrName(params.runId, target)}) or wait an hour for Kubernetes to delete it. Then retry to resubmit the same CSR.`
     : 'Fix the reported error, then retry. If Kubernetes has deleted the CSR in the meantime (it does after an hour), the CSR is resubmitted.';
 
 const noRollbackNeeded =
@@ -19,12 +19,12 @@ const noRollbackNeeded =
 export const relink: KubeletStep = {
   id: 'relink',
   title: 'Relink the valid certificate',
-  text: ({ node, kubelet, pins }) => ({
+  text: ({ node, kubelet, pins: params }) => ({
     sentence: `Relink the valid certificate that is still on ${node}`,
     changes: {
       what: pathsOf(kubelet).clientCertificate,
       from: 'current state',
-      to: `a symlink to ${pins.kept?.path ?? ''} (SHA-256 ${pins.kept?.sha256 ?? ''}); any existing file is moved to ${backupDirectory(pins.runId)}`,
+      to: `a symlink to ${params.kept?.path ?? ''} (SHA-256 ${params.kept?.sha256 ?? ''}); any existing file is moved to ${backupDirectory(params.runId)}`,
     },
     undo: noRollbackNeeded,
     proof:
@@ -36,10 +36,10 @@ export const relink: KubeletStep = {
 export const generateKey: KubeletStep = {
   id: 'make-key',
   title: 'Generate a private key',
-  text: ({ node, pins }) => ({
+  text: ({ node, pins: params }) => ({
     sentence: `Generate a private key on ${node}; the key never leaves the node`,
     changes: {
-      what: `${backupDirectory(pins.runId)}/own`,
+      what: `${backupDirectory(params.runId)}/own`,
       from: 'absent',
       to: 'a private key, mode 0600, and a CSR signed with it',
     },
@@ -83,12 +83,12 @@ export const approveManualCsr: KubeletStep = {
 export const installCertificate: KubeletStep = {
   id: 'install-certificate',
   title: 'Install the certificate',
-  text: ({ node, kubelet, pins }) => ({
+  text: ({ node, kubelet, pins: params }) => ({
     sentence: `Install the certificate and its key for the kubelet on ${node}`,
     changes: {
       what: pathsOf(kubelet).clientCertificate,
       from: 'current state',
-      to: `a symlink to a new file with the certificate and its key; any existing file is moved to ${backupDirectory(pins.runId)}`,
+      to: `a symlink to a new file with the certificate and its key; any existing file is moved to ${backupDirectory(params.runId)}`,
     },
     undo: noRollbackNeeded,
     proof:
@@ -106,34 +106,34 @@ export const signCertificate: KubeletStep = {
   id: 'sign-certificate',
   title: 'Sign a certificate for the kubelet',
   text: (input) => {
-    const { node, kubelet, pins } = input;
-    const { issuer } = requiredParameter(pins.signing);
+    const { node, kubelet, pins: params } = input;
+    const { issuer } = requiredParameter(params.signing);
     return {
       sentence: `Sign a certificate for the kubelet on ${node} with the cluster CA there; no key leaves the node`,
       changes: [
         {
           what: pathsOf(kubelet).clientCertificate,
           from: describeCertificate(kubelet.clientCertificate),
-          to: `a symlink to a new key and certificate for O=system:nodes, CN=${pins.csr.commonName}, signed by ${issuer.path} (SHA-256 ${issuer.sha256}); any existing file is moved to ${backupDirectory(pins.runId)}`,
+          to: `a symlink to a new key and certificate for O=system:nodes, CN=${params.csr.commonName}, signed by ${issuer.path} (SHA-256 ${issuer.sha256}); any existing file is moved to ${backupDirectory(params.runId)}`,
         },
         ...kubeconfigChange(input),
       ],
       risk: 'irreversible',
-      proof: `before it is installed, ${pins.server} authenticates the certificate as the node; if that server is waiting for this kubelet to start it, the certificate is verified with its CA`,
+      proof: `before it is installed, ${params.server} authenticates the certificate as the node; if that server is waiting for this kubelet to start it, the certificate is verified with its CA`,
       pointOfNoReturn: true,
     };
   },
   script: 'issue-kubelet-certificate.sh',
 };
 
-function kubeconfigChange({ kubelet, pins }: KubeletPlanInput): Change[] {
-  if (!needsRelinkedKubeconfig({ kubelet, observation: pins })) return [];
+function kubeconfigChange({ kubelet, pins: params }: KubeletPlanInput): Change[] {
+  if (!needsRelinkedKubeconfig({ kubelet, observation: params })) return [];
   const { kubeconfig, clientCertificate } = pathsOf(kubelet);
   return [
     {
       what: kubeconfig,
-      from: describeBootstrap(requiredParameter(pins.signing).kubeconfigSha256),
-      to: `references ${clientCertificate}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+      from: describeBootstrap(requiredParameter(params.signing).kubeconfigSha256),
+      to: `references ${clientCertificate}, server ${params.server}, CA SHA-256 ${params.caSha256}`,
     },
   ];
 }

@@ -26,7 +26,7 @@ import {
 const backup: KubeletStep = {
   id: 'backup',
   title: "Back up the kubelet's credentials",
-  text: ({ node, kubelet, pins }) => {
+  text: ({ node, kubelet, pins: params }) => {
     const copied = [
       `bootstrap kubeconfig (${describeFile(kubelet.bootstrap.file)})`,
       `kubeconfig (${describeFile(kubelet.kubeconfig)})`,
@@ -35,7 +35,7 @@ const backup: KubeletStep = {
     return {
       sentence: `Back up the kubelet's credentials on ${node}`,
       changes: {
-        what: backupDirectory(pins.runId),
+        what: backupDirectory(params.runId),
         from: 'absent',
         to: `copies of: ${copied.join(', ')}; mode 0700, with a manifest of hashes; cluster-admin credentials are excluded`,
       },

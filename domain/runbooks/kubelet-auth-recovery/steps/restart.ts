@@ -21,12 +21,12 @@ export const restart: KubeletStep = {
   title: 'Restart the kubelet',
   when: restarts,
   text: (input) => {
-    const { node, pins } = input;
+    const { node, pins: params } = input;
     return {
       sentence: `Restart the kubelet on ${node}; its containers keep running`,
       changes: [
         ...certificateChange(input),
-        ...kubeconfigChange(pins),
+        ...kubeconfigChange(params),
         {
           what: 'kubelet.service',
           from: 'running with the credentials it started with',
@@ -36,14 +36,14 @@ export const restart: KubeletStep = {
       undo: 'not needed: a restart stops no containers and is safe to repeat',
       proof: 'the unit is active with a new invocation ID',
       // If the plan removes cluster-admin or signs a certificate, that earlier step is the point of no return.
-      ...(removesAdmin(input) || strategyOf(pins) === 'signWithLocalCa'
+      ...(removesAdmin(input) || strategyOf(params) === 'signWithLocalCa'
         ? {}
         : { pointOfNoReturn: true as const }),
     };
   },
   script: 'restart-kubelet.sh',
-  advice: ({ pins }) =>
-    platformOf(pins).credentials.keepsBootstrapKubeconfig
+  advice: ({ pins: params }) =>
+    platformOf(params).credentials.keepsBootstrapKubeconfig
       ? 'Fix the reported error, then retry. The run renews the bootstrap credential if it has expired, records all existing CSRs, and restarts the kubelet again.'
       : 'Fix the reported error, then retry to restart the kubelet again.',
 };
@@ -76,7 +76,7 @@ function kubeconfigChange(params: KubeletParameters): Change[] {
 
 /** The restart does not change a certificate that an earlier step installed. */
 function certificateChange(input: KubeletPlanInput): Change[] {
-  const { kubelet, pins } = input;
+  const { kubelet, pins: params } = input;
   const strategy = strategyOf(input.pins);
   if (nextCredentials[strategy] === 'certificate') return [];
   const to =
@@ -87,7 +87,7 @@ function certificateChange(input: KubeletPlanInput): Change[] {
     {
       what: clientCertificatePath,
       from: describeCertificate(kubelet.clientCertificate),
-      to: `${describeQuarantine(kubelet.clientCertificate, pins)}${to}, written by the kubelet`,
+      to: `${describeQuarantine(kubelet.clientCertificate, params)}${to}, written by the kubelet`,
     },
   ];
 }
@@ -110,9 +110,9 @@ function describeQuarantine({ state }: ClientCertificate, { runId, unusable }: K
 export const approveCsr: KubeletStep = {
   id: 'approve-csr',
   title: 'Approve the kubelet CSR',
-  text: ({ node, pins }) => {
-    const { csr } = pins;
-    const isWaiting = strategyOf(pins) === 'approvePendingCsr';
+  text: ({ node, pins: params }) => {
+    const { csr } = params;
+    const isWaiting = strategyOf(params) === 'approvePendingCsr';
     const which = isWaiting
       ? 'the only one created since the running kubelet started'
       : 'not present before the restart';

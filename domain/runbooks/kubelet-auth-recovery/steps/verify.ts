@@ -8,13 +8,13 @@ import { strategyOf } from '../strategies/strategy.ts';
 
 export const verify: KubeletStep = {
   id: 'verify',
-  title: ({ pins }) => verificationTitle(pins),
-  text: ({ node, pins }) => {
-    const andHealthy = pins.cannotReport ? '' : ' and stays healthy';
-    const etcd = pins.etcdWasUnhealthy ? '' : ', etcd';
+  title: ({ pins: params }) => verificationTitle(params),
+  text: ({ node, pins: params }) => {
+    const andHealthy = params.cannotReport ? '' : ' and stays healthy';
+    const etcd = params.etcdWasUnhealthy ? '' : ', etcd';
     return {
-      sentence: `${verificationTitle(pins)}: ${node} has its own identity again${andHealthy}`,
-      proof: pins.cannotReport
+      sentence: `${verificationTitle(params)}: ${node} has its own identity again${andHealthy}`,
+      proof: params.cannotReport
         ? 'the certificate and kubeconfig are valid, and the kubelet responds, for the soak time'
         : `identity, kubeconfig, Lease, Ready, every mirror pod${etcd} and API server, all stable for the soak time`,
     };
@@ -30,9 +30,9 @@ export const verify: KubeletStep = {
 export const verifyServing: KubeletStep = {
   id: 'verify-serving',
   title: 'Verify that the node is serving',
-  text: ({ node, pins }) => ({
+  text: ({ node, pins: params }) => ({
     sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
-    ...recordsOutcome(pins, '`left owing` (follow-up required), once verification passes'),
+    ...recordsOutcome(params, '`left owing` (follow-up required), once verification passes'),
     proof: 'Lease, Ready, every mirror pod, etcd and API server, all stable for the soak time',
   }),
   script: 'conclude-run.sh',
@@ -42,13 +42,13 @@ export const verifyServing: KubeletStep = {
 export const verifyCredentialsFinalized: KubeletStep = {
   id: 'verify-graduated',
   title: 'Verify that no temporary credentials remain',
-  text: ({ node, pins }) => ({
+  text: ({ node, pins: params }) => ({
     sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
     ...recordsOutcome(
-      pins,
+      params,
       '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
     ),
-    proof: `the node passes verification again; ${bootstrapCriterion(pins)}no other credential is in the kubelet’s directories or in cpr’s backups`,
+    proof: `the node passes verification again; ${bootstrapCriterion(params)}no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',
   verifies: true,
@@ -63,7 +63,7 @@ function bootstrapCriterion(params: KubeletParameters): string {
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',
   title: 'Verify that the operators are healthy',
-  when: ({ pins }) => pins.platform === true,
+  when: ({ pins: params }) => params.platform === true,
   text: ({ node, pins: { unwellBefore } }) => {
     const exceptions = unwellBefore
       ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)`
@@ -80,8 +80,8 @@ export const verifyPlatform: KubeletStep = {
 /** Starts before cluster-admin is installed, so that the credential is tracked even if the run is killed. */
 export const watchTemporaryAdmin: KubeletStep = {
   id: 'follow-up',
-  title: ({ pins }) =>
-    strategyOf(pins) === 'adminKubeconfig'
+  title: ({ pins: params }) =>
+    strategyOf(params) === 'adminKubeconfig'
       ? 'Start a follow-up to remove cluster-admin'
       : 'Start a follow-up to watch certificate rotation',
   text: ({ node }) => ({

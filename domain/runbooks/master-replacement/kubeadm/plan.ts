@@ -31,7 +31,7 @@ export function planJoin(
   if (!executor)
     return refuse('OtherMemberUnhealthy', `${source.node} has an API server, but no healthy member`, []);
   const address = machine.sourceAddress;
-  const pins = {
+  const params = {
     ...common,
     executor,
     machine: {
@@ -46,7 +46,7 @@ export function planJoin(
     peerUrl: `https://${hostAndPort(address, settings.ports.peer)}`,
     ignoredChecks: [...new Set(machine.preflight.map(({ check }) => check))],
   };
-  return { ...pins, summary: summaryOf(pins, source, candidate) };
+  return { ...params, summary: summaryOf(params, source, candidate) };
 }
 
 function findMachines(
@@ -126,19 +126,19 @@ function checkPlaceInCluster(
 }
 
 function summaryOf(
-  pins: Omit<JoinParameters, 'summary'>,
+  params: Omit<JoinParameters, 'summary'>,
   { node, settings }: JoinSource,
   { machine }: Candidate,
 ): JoinParameters['summary'] {
-  const { target, old, survivors } = pins;
-  const { name, address, entry } = pins.machine;
+  const { target, old, survivors } = params;
+  const { name, address, entry } = params.machine;
   const others =
     settings.otherManifests.length > 0 &&
     `Add what ${node} has beyond kubeadm's static pods: ${listOf(settings.otherManifests)}.`;
   const hostname = machine.hostname === name ? '' : ` (hostname ${machine.hostname})`;
   const impact = [
     `By approving, you confirm that the old machine of ${target.node} is erased, or is off and will stay off.`,
-    isGuarded(pins) &&
+    isGuarded(params) &&
       `For ${guardDays} days, cpr disables its control plane if it returns at ${old.entry.address}.`,
     "The new machine gets the cluster's CA keys. The API stays up, and no data is lost.",
     survivors.length === 1 && 'etcd then has two members, and needs both until a third has joined.',

@@ -95,7 +95,7 @@ const copyFiles: JoinStep = {
 
 const join: JoinStep = {
   id: 'join',
-  title: ({ pins }) => `Join ${pins.machine.name} with kubeadm`,
+  title: ({ pins: params }) => `Join ${params.machine.name} with kubeadm`,
   text: ({ pins: { executor, machine, peerUrl } }) => ({
     sentence: `Join ${machine.name} with kubeadm, using a temporary bootstrap token and the static pod settings of ${executor.node}`,
     target: machine.name,
@@ -108,8 +108,8 @@ const join: JoinStep = {
   }),
   script: 'join-master.sh',
   alsoRuns: ['join-token.sh', 'reset-join.sh'],
-  advice: ({ pins }) =>
-    `Fix what the error reports, then retry. Both a retry and an abort first remove the unfinished member, so etcd keeps quorum. Do not power off or reset ${pins.machine.name} before that.`,
+  advice: ({ pins: params }) =>
+    `Fix what the error reports, then retry. Both a retry and an abort first remove the unfinished member, so etcd keeps quorum. Do not power off or reset ${params.machine.name} before that.`,
 };
 
 const verify: JoinStep = {

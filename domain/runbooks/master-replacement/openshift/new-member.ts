@@ -75,9 +75,9 @@ function nodeFault({ masters }: EtcdObservation, { node: { name, uid } }: NewNod
   return node.ready === 'True' ? undefined : `Node ${name} is not Ready`;
 }
 
-function survivorsFault({ masters }: EtcdObservation, { pins }: NewNodeInput): string | undefined {
+function survivorsFault({ masters }: EtcdObservation, { pins: params }: NewNodeInput): string | undefined {
   return faultOf(
-    pins.survivors.flatMap(({ node }) => {
+    params.survivors.flatMap(({ node }) => {
       const { read, alarms } = masters.find(({ name }) => name === node)?.view ?? {};
       return valueOf(read)?.healthy && valueOf(alarms)?.length === 0
         ? []

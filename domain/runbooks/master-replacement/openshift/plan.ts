@@ -35,9 +35,9 @@ export function planProvisioning(
   const machines =
     checkMasters(registered, common) ?? planMachines(observation, provision, registered, common);
   if ('kind' in machines) return machines;
-  const pins = { ...common, overrides: overridesForm(operator.value.overrides), ...machines };
-  const summary = summaryOf(cluster, pins, newNodesIn(registered, common));
-  return checkPlatform(observation, common) ?? { ...pins, summary };
+  const params = { ...common, overrides: overridesForm(operator.value.overrides), ...machines };
+  const summary = summaryOf(cluster, params, newNodesIn(registered, common));
+  return checkPlatform(observation, common) ?? { ...params, summary };
 }
 
 /** Finds the old Machine, and decides whether the set or a person creates the new one. */
@@ -137,14 +137,14 @@ function checkPlatform(observation: ReplacementObservation, { target }: Common):
 
 function summaryOf(
   cluster: string,
-  pins: Omit<ProvisionParameters, 'summary'>,
+  params: Omit<ProvisionParameters, 'summary'>,
   [existing]: NamedNode[],
 ): ProvisionParameters['summary'] {
-  const confirm = pins.isRescue
+  const confirm = params.isRescue
     ? 'connect to it with `ssh`'
     : `run \`cpr setup ${cluster}\` with an admin kubeconfig`;
   return {
-    ...(pins.machineSet ? summaryWithSet(pins) : summaryWithPerson(pins, existing)),
+    ...(params.machineSet ? summaryWithSet(params) : summaryWithPerson(params, existing)),
     done: 'Snapshot taken, old member removed, new member added by the operator.',
     afterwards: `Confirm the new master's SSH host key: ${confirm}, and compare the fingerprint with the one on the machine's console. If the address has changed, update your own load balancer and DNS. If the old disk still exists, erase it: it has the cluster's keys.`,
   };

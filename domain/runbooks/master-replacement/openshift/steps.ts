@@ -49,8 +49,8 @@ const removeMember: ProvisionStep = {
   script: 'change-member.sh',
 };
 
-const deletesMachine: ProvisionStep['when'] = ({ pins }) =>
-  pins.machineSet !== undefined && pins.oldMachine !== undefined;
+const deletesMachine: ProvisionStep['when'] = ({ pins: params }) =>
+  params.machineSet !== undefined && params.oldMachine !== undefined;
 
 const ifMasterReturned =
   'If the old master is running again, abort. Otherwise, fix the reported error and retry.';
@@ -93,8 +93,8 @@ const removeEtcdHook: ProvisionStep = {
 
 const awaitDeletion: ProvisionStep = {
   id: 'await-deletion',
-  title: ({ pins }) =>
-    pins.machineSet ? 'Wait until the old master is gone' : 'Wait for you to delete the old master',
+  title: ({ pins: params }) =>
+    params.machineSet ? 'Wait until the old master is gone' : 'Wait for you to delete the old master',
   verifies: true,
   text: ({ pins: { target, oldMachine, machineSet } }) => {
     const objects = `${oldMachine ? `Machine ${oldMachine.name} and ` : ''}Node ${target.node}`;
@@ -132,17 +132,17 @@ const deleteSecrets: ProvisionStep = {
 
 const awaitNode: ProvisionStep = {
   id: 'await-new-node',
-  title: ({ pins }) =>
-    pins.machineSet ? 'Wait for the new master' : 'Wait for you to create the new master',
+  title: ({ pins: params }) =>
+    params.machineSet ? 'Wait for the new master' : 'Wait for you to create the new master',
   verifies: true,
-  text: ({ pins }) => ({
-    sentence: pins.machineSet
+  text: ({ pins: params }) => ({
+    sentence: params.machineSet
       ? 'Wait for the new master, whose name and address the ControlPlaneMachineSet and the provider choose'
       : 'Wait for you to create the new master, under any name and address',
     proof: 'there is exactly one new master Node, and it is Ready',
   }),
-  advice: ({ pins }) =>
-    pins.machineSet &&
+  advice: ({ pins: params }) =>
+    params.machineSet &&
     `Check \`${ocMachineApi} describe controlplanemachineset,machines\` and \`oc get csr\`. If the new Machine has failed, fix the cause and delete that Machine, so that the set creates another. Then retry to keep waiting.`,
 };
 

@@ -79,19 +79,19 @@ export function newNodesIn(
   return nodes.filter(({ name, uid }) => uid !== old.uid && survivors.every(({ node }) => node !== name));
 }
 
-export function checkNewNode(registered: Registered, pins: ProvisionParameters): Progress<NamedNode> {
-  const found = newNodesIn(registered, pins);
+export function checkNewNode(registered: Registered, params: ProvisionParameters): Progress<NamedNode> {
+  const found = newNodesIn(registered, params);
   const [node] = found;
-  const provided = found.length < 2 && pins.machineSet && checkNewMachine(registered, pins, node);
+  const provided = found.length < 2 && params.machineSet && checkNewMachine(registered, params, node);
   if (provided) return provided;
-  if (!node) return { waiting: creationInstructions(pins) };
+  if (!node) return { waiting: creationInstructions(params) };
   if (found.length > 1)
     return {
       waiting: [
         `until there is only one new master Node. Remove all but one of ${listOf(found.map(({ name }) => name))}, and keep any that has an etcd member`,
       ],
     };
-  const peers = pins.survivors.flatMap(({ peerUrls }) => hostsOf(peerUrls));
+  const peers = params.survivors.flatMap(({ peerUrls }) => hostsOf(peerUrls));
   if (node.internalIps.length === 0 || node.internalIps.some((address) => includesHost(peers, address)))
     return { waiting: [`until the new Node ${node.name} has an InternalIP of its own`] };
   return node.ready === 'True' ? { done: node } : { waiting: [`until the new Node ${node.name} is Ready`] };

@@ -85,7 +85,7 @@ const machine = {
 };
 
 function joinWith(files: Files, secondAddress?: string) {
-  const pins = {
+  const params = {
     machine: { ...machine, ...(secondAddress && { secondAddress }) },
     peerUrl: 'https://10.78.0.24:2380',
     ignoredChecks: [],
@@ -97,7 +97,7 @@ function joinWith(files: Files, secondAddress?: string) {
         files,
         settings: settingsOf(files),
         members: [{ name: 'master-2', peerUrls: ['https://10.78.0.13:2380'] }],
-        pins,
+        pins: params,
         token: 'a.b',
       }),
     ),

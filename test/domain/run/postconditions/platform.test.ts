@@ -159,10 +159,10 @@ test('a ClusterOperator that was unhealthy before the node failed is named in th
   );
   const verdict = decide(observation);
   assert.ok(verdict.kind === 'proceed');
-  const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
-  assert.deepEqual(pins.unwellBefore, ['monitoring']);
+  const { pins: params, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
+  assert.deepEqual(params.unwellBefore, ['monitoring']);
   assert.match(steps.at(-1)?.proof ?? '', /except monitoring:/);
-  const { missing } = verifyPlatformOperators(observation, 'master-1', pins.unwellBefore);
+  const { missing } = verifyPlatformOperators(observation, 'master-1', params.unwellBefore);
   assert.match(missing.join(), /except monitoring .*: dns; console$/);
 
   Object.assign(node.value, { ready: 'True' });
@@ -195,8 +195,8 @@ test('only active remediators of masters are paused, from before the first chang
   );
   const verdict = decide(observation);
   assert.ok(verdict.kind === 'proceed');
-  const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
-  assert.deepEqual(pins.remediators, [
+  const { pins: params, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
+  assert.deepEqual(params.remediators, [
     { kind: 'MachineHealthCheck', namespace: 'openshift-machine-api', name: 'masters' },
     {
       kind: 'MachineHealthCheck',

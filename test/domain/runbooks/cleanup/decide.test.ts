@@ -79,12 +79,12 @@ describe('the cleanup plan', () => {
   });
 
   it('leaves a non-expiring bootstrap kubeconfig unchanged', () => {
-    const { steps, pins } = planned(durable);
+    const { steps, pins: params } = planned(durable);
     assert.deepEqual(
       steps.map(({ id }) => id),
       ['conclude-0b1c2d3e4f50', 'verify'],
     );
-    assert.equal(pins.bootstrap, undefined);
+    assert.equal(params.bootstrap, undefined);
   });
 
   it('completes an interrupted rollback', () => {

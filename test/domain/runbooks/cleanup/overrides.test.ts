@@ -53,7 +53,7 @@ const overrideOnly = ['lease-etcd-unsafe-override', 'verify'];
 
 describe('the cleanup plan for a leftover override', () => {
   it('reverts it, and shows the changes, the owning run and what skipping means', () => {
-    const { steps, target, pins, ...plan } = planned();
+    const { steps, target, pins: params, ...plan } = planned();
     assert.equal(target, 'lab');
     assert.deepEqual(
       steps.map(({ id }) => id),
@@ -69,7 +69,7 @@ describe('the cleanup plan for a leftover override', () => {
     assert.equal(key?.to, 'the state before the override: the key is removed, along with its field');
     assert.deepEqual([annotation?.from, annotation?.to], ['record of override "lease-1"', 'removed']);
     assert.match(step?.skipMeans ?? '', /quorum guard/);
-    assert.equal(riskOf({ ...plan, steps, target, pins }), 'reversible');
+    assert.equal(riskOf({ ...plan, steps, target, pins: params }), 'reversible');
     assert.deepEqual(plan.residualRisk, []);
   });
 
@@ -80,9 +80,9 @@ describe('the cleanup plan for a leftover override', () => {
   });
 
   it('is bound to the override as it was read, and to no script because nothing runs on a node', () => {
-    const { pins, steps } = planned((_, decision) => (decision.scripts = {}));
+    const { pins: params, steps } = planned((_, decision) => (decision.scripts = {}));
     const back = 'the key is removed, along with its field';
-    assert.deepEqual(pins, {
+    assert.deepEqual(params, {
       runId: 'c1ea9000000a',
       scripts: {},
       leases: [{ lease: leftoverOverride, back }],

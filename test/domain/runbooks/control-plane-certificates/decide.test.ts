@@ -77,7 +77,7 @@ async function planFor(...args: Parameters<typeof decide>): Promise<RenewalPlan>
   return planOf<RenewalPlan>('ControlPlaneCertificates', verdict.plan);
 }
 
-const nodesOf = ({ pins }: RenewalPlan) => pins.masters.map(({ node }) => node);
+const nodesOf = ({ pins: params }: RenewalPlan) => params.masters.map(({ node }) => node);
 const leaves = /^(?!.*ca$|kubelet$)/;
 const upgrading = ({ observation }: Fixture) => (observation.installation = { upgrade: [] });
 const failing = ({ on }: Fixture) => on(2).faults.push('etcd is not healthy');
@@ -92,14 +92,14 @@ const lose =
 
 describe('ControlPlaneCertificates plans', () => {
   it('a rolling renewal of all masters before expiry', async () => {
-    const { steps, pins, residualRisk } = await planFor(20);
+    const { steps, pins: params, residualRisk } = await planFor(20);
     const restarts = ['restart-master-0', 'restart-master-1', 'restart-master-2'];
     assert.deepEqual(
       steps.map(({ id }) => id),
       ['backup', 'renew', ...restarts, 'verify'],
     );
-    assert.equal(pins.mode, 'rolling');
-    assert.equal(pins.masters[0]?.certificates.length, 11);
+    assert.equal(params.mode, 'rolling');
+    assert.equal(params.masters[0]?.certificates.length, 11);
     assert.match(residualRisk.join('\n'), /API stays available[^]*Copies of admin.conf/);
     assert.doesNotMatch(residualRisk.join('\n'), /The CA|token/);
   });
@@ -109,8 +109,8 @@ describe('ControlPlaneCertificates plans', () => {
       { container: 'a/b/kube-vip', role: 'admin.conf' },
       { container: 'a/b/proxy', role: 'ca' },
     ];
-    const { pins, steps } = await planFor(20, ({ on }) => (on(0).mounts = mounts));
-    assert.deepEqual(pins.masters[0]?.containers, ['a/b/kube-vip']);
+    const { pins: params, steps } = await planFor(20, ({ on }) => (on(0).mounts = mounts));
+    assert.deepEqual(params.masters[0]?.containers, ['a/b/kube-vip']);
     assert.equal(steps[2]?.changes[1]?.what, 'the container a/b/kube-vip');
   });
 
@@ -120,8 +120,8 @@ describe('ControlPlaneCertificates plans', () => {
 
   for (const count of [1, 2])
     it(`downtime on ${count} of the masters`, async () => {
-      const { pins, residualRisk } = await planFor(20, ({ keepMasters }) => keepMasters(count));
-      assert.equal(pins.mode, 'downtime');
+      const { pins: params, residualRisk } = await planFor(20, ({ keepMasters }) => keepMasters(count));
+      assert.equal(params.mode, 'downtime');
       assert.match(residualRisk[0] ?? '', /Expect downtime/);
     });
 
@@ -149,29 +149,29 @@ describe('ControlPlaneCertificates plans', () => {
   });
 
   it('a certificate for a kubelet whose own is expired or unreadable', async () => {
-    const { pins, steps } = await planFor(-1, ({ set }) => {
+    const { pins: params, steps } = await planFor(-1, ({ set }) => {
       set(0, /^kubelet$/, { days: -1 });
       set(1, /^kubelet$/, { validity: undefined });
     });
     assert.deepEqual(
-      pins.masters.map(({ kubelet }) => kubelet),
+      params.masters.map(({ kubelet }) => kubelet),
       [true, true, false],
     );
     assert.equal(steps[2]?.id, 'renew-kubelets');
   });
 
   it("only the kubelet's certificate if the others were renewed manually, even without kubeadm", async () => {
-    const { pins } = await planFor(364, ({ set, on }) => [
+    const { pins: params } = await planFor(364, ({ set, on }) => [
       set(0, /^kubelet$/, { days: -1 }),
       delete on(0).kubeadm,
     ]);
-    assert.deepEqual(pins.masters, [{ node: 'master-0', certificates: [], kubelet: true }]);
+    assert.deepEqual(params.masters, [{ node: 'master-0', certificates: [], kubelet: true }]);
   });
 
   it('a certificate for a kubelet that lost its own, but only if its API server is down too', async () => {
-    const { pins } = await planFor(364, lose('kubelet', 'kube-apiserver'));
+    const { pins: params } = await planFor(364, lose('kubelet', 'kube-apiserver'));
     assert.deepEqual(
-      [pins.mode, pins.masters],
+      [params.mode, params.masters],
       ['urgent', [{ node: 'master-0', certificates: [], kubelet: true }]],
     );
     assert.partialDeepStrictEqual(await decide(364, lose('kubelet')), {
@@ -190,11 +190,11 @@ describe('ControlPlaneCertificates plans', () => {
   });
 
   it('around a valid certificate from another CA', async () => {
-    const { pins } = await planFor(20, ({ set }) =>
+    const { pins: params } = await planFor(20, ({ set }) =>
       set(0, /^apiserver$/, { days: 200, signedBy: 'another CA' }),
     );
     assert.deepEqual(
-      pins.masters.map(({ certificates }) => certificates.includes('apiserver')),
+      params.masters.map(({ certificates }) => certificates.includes('apiserver')),
       [false, true, true],
     );
   });

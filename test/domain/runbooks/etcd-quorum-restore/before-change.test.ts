@@ -7,16 +7,16 @@ import {
 import { inspected, on, quorumPlan } from '../../../support/etcd/quorum.ts';
 
 test('the cluster must still match the approved plan just before each change', () => {
-  const { pins } = quorumPlan(inspected('runs', 'lost', 'off'));
+  const { pins: params } = quorumPlan(inspected('runs', 'lost', 'off'));
   const written = inspected('runs', 'lost', 'off');
-  assert.equal(checkBeforeFence(written, pins), undefined);
+  assert.equal(checkBeforeFence(written, params), undefined);
   on(written, 0).answer!.revision += 1;
-  assert.match(checkBeforeFence(written, pins)!, /80045.*80044/);
-  assert.match(checkBeforeFence(inspected('runs', 'runs', 'off'), pins)!, /has a leader/);
-  assert.equal(checkBeforeStart(inspected('lost', 'lost', 'off'), pins), undefined);
-  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable/);
-  assert.match(checkBeforeStart(inspected('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
-  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), pins)!, /data.*on master-1/);
+  assert.match(checkBeforeFence(written, params)!, /80045.*80044/);
+  assert.match(checkBeforeFence(inspected('runs', 'runs', 'off'), params)!, /has a leader/);
+  assert.equal(checkBeforeStart(inspected('lost', 'lost', 'off'), params), undefined);
+  assert.match(checkBeforeStart(inspected('lost', 'lost', 'stopped'), params)!, /master-2 is reachable/);
+  assert.match(checkBeforeStart(inspected('lost', 'off', 'off'), params)!, /master-1 is unreachable/);
+  assert.match(checkBeforeStart(inspected('lost', 'stopped', 'off'), params)!, /data.*on master-1/);
 });
 
 const changes: [RegExp, (seen: ReturnType<typeof inspected>) => unknown][] = [
@@ -34,9 +34,9 @@ const changes: [RegExp, (seen: ReturnType<typeof inspected>) => unknown][] = [
 
 for (const [because, change] of changes)
   test(`the restored cluster is not started: ${because.source}`, () => {
-    const { pins } = quorumPlan(inspected('runs', 'off', 'off'), { off: ['master-1', 'master-2'] });
+    const { pins: params } = quorumPlan(inspected('runs', 'off', 'off'), { off: ['master-1', 'master-2'] });
     const fenced = inspected('lost', 'off', 'off');
-    assert.equal(checkBeforeStart(fenced, pins), undefined);
+    assert.equal(checkBeforeStart(fenced, params), undefined);
     change(fenced);
-    assert.match(checkBeforeStart(fenced, pins) ?? '', because);
+    assert.match(checkBeforeStart(fenced, params) ?? '', because);
   });

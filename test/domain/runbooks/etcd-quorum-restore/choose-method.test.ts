@@ -22,13 +22,13 @@ function methodOf(...args: Parameters<typeof quorumPlan>): string {
 }
 
 test('a snapshot is taken from the survivor before anything is stopped, and the survivor is stopped last', () => {
-  const { steps, pins } = quorumPlan(inspected('runs', 'lost', 'corrupt'));
+  const { steps, pins: params } = quorumPlan(inspected('runs', 'lost', 'corrupt'));
   assert.equal(
     steps.map(({ id }) => id).join(' '),
     'prepare note-loss fence restore api join verify-serving verify verify-platform',
   );
   assert.deepEqual(
-    [pins.restore?.source.way, pins.fenced],
+    [params.restore?.source.way, params.fenced],
     ['survivor', ['master-1', 'master-2', 'master-0']],
   );
 });
@@ -56,11 +56,11 @@ test('two readable directories are started unchanged, even if one is far behind 
 });
 
 test('a third member that was reverted to an older state is fenced before the other two start', () => {
-  const { pins } = quorumPlan(inspected('runs', 'stopped', 'stopped'), {
+  const { pins: params } = quorumPlan(inspected('runs', 'stopped', 'stopped'), {
     intact: ['master-1'],
     setBack: ['master-2'],
   });
-  assert.deepEqual([pins.restore, pins.fenced], [undefined, ['master-2']]);
+  assert.deepEqual([params.restore, params.fenced], [undefined, ['master-2']]);
 });
 
 const noVoter: Record<string, (own: EtcdNodeState, other: EtcdNodeState) => unknown> = {

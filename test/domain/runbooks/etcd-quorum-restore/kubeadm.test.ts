@@ -17,8 +17,8 @@ import {
   snapshotFile,
 } from '../../../support/etcd/quorum.ts';
 
-const adding = ({ pins }: ReturnType<typeof quorumPlan>) =>
-  ['join-etcd.sh', 'add-learner.sh', 'release-etcd.sh'].filter((name) => name in pins.scripts);
+const adding = ({ pins: params }: ReturnType<typeof quorumPlan>) =>
+  ['join-etcd.sh', 'add-learner.sh', 'release-etcd.sh'].filter((name) => name in params.scripts);
 const outage = () => inspectedOnKubeadm('lost', 'runs', 'corrupt');
 
 test('the run adds the members itself, and no text mentions what only OpenShift has', () => {
@@ -59,8 +59,11 @@ test('a custom data directory and peer port are used and shown', () => {
   survivor.directories[0]!.path = survivor.memberDirectory = '/data/etcd/member';
   survivor.host!.data.path = '/data/etcd';
   on(inspection, 2).peerUrl = 'https://10.78.0.13:12380';
-  const { pins, steps } = quorumPlan(inspection);
-  assert.deepEqual([pins.restore?.source.way, pins.restore?.source.path], ['survivor', '/data/etcd/member']);
+  const { pins: params, steps } = quorumPlan(inspection);
+  assert.deepEqual(
+    [params.restore?.source.way, params.restore?.source.path],
+    ['survivor', '/data/etcd/member'],
+  );
   const shown = JSON.stringify(steps);
   assert.match(
     shown,
@@ -72,8 +75,8 @@ test('a custom data directory and peer port are used and shown', () => {
 test('a member that leads an empty cluster is fenced, and its writes are declared lost', () => {
   const inspection = outage();
   Object.assign(on(inspection, 0), { leadsEmptyCluster: true, listening: true });
-  const { pins, residualRisk } = quorumPlan(inspection);
-  assert.deepEqual([pins.first, pins.fenced], ['master-1', ['master-0', 'master-2', 'master-1']]);
+  const { pins: params, residualRisk } = quorumPlan(inspection);
+  assert.deepEqual([params.first, params.fenced], ['master-1', ['master-0', 'master-2', 'master-1']]);
   assert.match(residualRisk.join(), /master-0.*empty cluster/);
 });
 
@@ -96,8 +99,10 @@ test('a snapshot of an empty cluster is never a source', () => {
 });
 
 test('when old members are started, a master without data is fenced too, because it would start by itself', () => {
-  const { pins } = quorumPlan(inspectedOnKubeadm('lost', 'runs', 'stopped'), { intact: ['master-2'] });
-  assert.deepEqual([pins.restore, pins.fenced], [undefined, ['master-0']]);
+  const { pins: params } = quorumPlan(inspectedOnKubeadm('lost', 'runs', 'stopped'), {
+    intact: ['master-2'],
+  });
+  assert.deepEqual([params.restore, params.fenced], [undefined, ['master-0']]);
 });
 
 test('a master whose kubelet has no certificate joins during the run, because no operator waits for its pod', () => {
@@ -117,9 +122,9 @@ test('a member outside the inventory stops the run only while it is running', ()
   const inspection = outage();
   const peer = { host: '10.78.0.99', port: 'refused' as const };
   on(inspection, 2).otherPeers = [peer];
-  const { pins } = quorumPlan(inspection);
+  const { pins: params } = quorumPlan(inspection);
   Object.assign(peer, { port: 'open' });
-  assert.match(checkBeforeFence(inspection, pins) ?? '', /running at 10.78.0.99/);
+  assert.match(checkBeforeFence(inspection, params) ?? '', /running at 10.78.0.99/);
 });
 
 const edits: [because: RegExp, edit: (master: EtcdNodeState) => unknown][] = [
@@ -157,8 +162,8 @@ test('a WAL in an unknown format is restored only if chosen, and the plan makes 
     node: 'master-1',
     restore: { way: 'copy' },
   } as const;
-  const { pins, because, residualRisk } = quorumPlan(inspection, {}, { request });
-  assert.deepEqual([pins.first, pins.restore?.source.way], ['master-1', 'copy']);
+  const { pins: params, because, residualRisk } = quorumPlan(inspection, {}, { request });
+  assert.deepEqual([params.first, params.restore?.source.way], ['master-1', 'copy']);
   assert.match(`${because} ${residualRisk[0]}`, /may not be the newest data.*unknown how many/);
 });
 

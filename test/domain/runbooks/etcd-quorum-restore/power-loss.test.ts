@@ -29,16 +29,16 @@ test('the newest stale database is restored, and the plan counts what it lacks',
     [[40], 'master-0'],
     [[90, 40, 70], 'master-1'],
   ] as const) {
-    const { pins } = quorumPlan(afterPowerLoss(...lacking));
-    assert.deepEqual([pins.restore?.source.way, pins.first], ['database', node]);
-    assert.match(lossText(pins), /revision 4960 .*at least 40/);
-    assert.equal(pins.restore?.raisedTo, 1_000_005_000);
+    const { pins: params } = quorumPlan(afterPowerLoss(...lacking));
+    assert.deepEqual([params.restore?.source.way, params.first], ['database', node]);
+    assert.match(lossText(params), /revision 4960 .*at least 40/);
+    assert.equal(params.restore?.raisedTo, 1_000_005_000);
   }
 });
 
 test('members that can start are preferred to a stale database', () => {
-  const { pins } = quorumPlan(afterPowerLoss(40, 40, 0));
-  assert.deepEqual([pins.restore?.source.way, pins.first], ['copy', 'master-2']);
+  const { pins: params } = quorumPlan(afterPowerLoss(40, 40, 0));
+  assert.deepEqual([params.restore?.source.way, params.first], ['copy', 'master-2']);
   assert.match(decideQuorum(afterPowerLoss(40, 0, 0)).because, /can form a quorum/);
 });
 
@@ -71,10 +71,10 @@ test('an old copy of the directory does not hide a newer database that lost its 
       database: { ...own.database!, revision: 100, applied: 200 },
     },
   ];
-  const { pins } = quorumPlan(inspection);
-  assert.equal(pins.restore?.source.path, own.path);
-  assert.match(lossText(pins), /WAL does not show/);
-  assert.doesNotMatch(lossText({ ...pins, lastSeen: { revision: 5000 } }), /no later write/);
+  const { pins: params } = quorumPlan(inspection);
+  assert.equal(params.restore?.source.path, own.path);
+  assert.match(lossText(params), /WAL does not show/);
+  assert.doesNotMatch(lossText({ ...params, lastSeen: { revision: 5000 } }), /no later write/);
 });
 
 test('a torn or empty database is refused', () => {

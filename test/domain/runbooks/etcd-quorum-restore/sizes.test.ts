@@ -29,9 +29,9 @@ for (const [platform, inspect] of [
 test('with two of five members left, the one that is further ahead is restored and the other four join', () => {
   const inspection = inspected('runs', 'lost', 'lost', 'runs', 'corrupt');
   on(inspection, 3).directories[0]!.log!.index += 1;
-  const { pins, proof } = quorumPlan(inspection);
+  const { pins: params, proof } = quorumPlan(inspection);
   assert.deepEqual(
-    [pins.first, joining(pins)],
+    [params.first, joining(params)],
     ['master-3', ['master-0', 'master-1', 'master-2', 'master-4']],
   );
   assert.match(proof.join(), /five healthy voters/);

@@ -22,7 +22,7 @@ import {
 } from '../../../support/etcd/observations.ts';
 import { replaced } from '../../../support/etcd/recovered.ts';
 
-const { pins } = planFor(addressChanged());
+const { pins: params } = planFor(addressChanged());
 const node = 'master-2';
 
 function target(seen: EtcdObservation) {
@@ -30,16 +30,16 @@ function target(seen: EtcdObservation) {
 }
 
 test('a revision is complete when it is newer and, if the plan requires it, the certificates are current', () => {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   const stale = {
     secrets: certificatesFor(node, ['10.78.0.13']),
-    inAllCerts: certificatesFor(node, pins.target.addresses),
+    inAllCerts: certificatesFor(node, params.target.addresses),
   };
   const withCertificates = {
-    ...pins,
+    ...params,
     certificates: { cure: 'operator' as const, secrets: ['etcd-peer-master-2'] },
   };
-  const missingAfter = (after: number, of = pins) =>
+  const missingAfter = (after: number, of = params) =>
     missingForRevision({ operator: seen.operator, target: target(seen) }, { after, pins: of, at });
   assert.deepEqual(missingAfter(4), []);
   assert.match(missingAfter(5).join(), /is 5, .* than 5/);
@@ -54,9 +54,9 @@ test('a revision is complete when it is newer and, if the plan requires it, the 
 });
 
 function rolloutAfter(change: (seen: EtcdObservation) => unknown): string {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   change(seen);
-  return missingForRollout(seen.operator, target(seen).pod, pins).join('; ');
+  return missingForRollout(seen.operator, target(seen).pod, params).join('; ');
 }
 
 test('a rollout is complete when the pod is at the latest revision and has the node’s addresses', () => {
@@ -91,12 +91,12 @@ test('a rollout is complete when the pod is at the latest revision and has the n
 });
 
 test('a voter has joined when every survivor lists and reaches the same member', () => {
-  const after = (change: (seen: EtcdObservation) => unknown, of = pins) => {
-    const seen = replaced({ pins });
+  const after = (change: (seen: EtcdObservation) => unknown, of = params) => {
+    const seen = replaced({ pins: params });
     change(seen);
     return missingForVoter(seen.masters, of).join('; ');
   };
-  const [address = ''] = pins.target.addresses;
+  const [address = ''] = params.target.addresses;
   const listed = (seen: EtcdObservation, by: string): EtcdMember => {
     const found = knownValue(etcdMaster(seen, by).view.members).find(({ peerUrls }) =>
       peerUrls[0]?.includes(address),
@@ -136,47 +136,47 @@ test('a voter has joined when every survivor lists and reaches the same member',
     /^master-0 was not checked$/,
   );
   assert.match(
-    after(() => {}, { ...pins, clusterId: 'ff' }),
+    after(() => {}, { ...params, clusterId: 'ff' }),
     /not in cluster ff/,
   );
 });
 
 test('the member to be removed does not count as the new voter, even if it is healthy', () => {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   const own = knownValue(target(seen).view.self).memberId;
-  const still = { ...pins, target: { ...pins.target, member: { id: own, peerUrls: [] } } };
+  const still = { ...params, target: { ...params.target, member: { id: own, peerUrls: [] } } };
   assert.match(missingForVoter(seen.masters, still).join(), /old member/);
   assert.deepEqual(missingForVoter(seen.masters, { ...still, strategy: 'in-place' }), []);
 });
 
 test('the run waits for a Machine only while it has the node’s old address', () => {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   const machine = knownValue(target(seen).machine);
-  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  assert.equal(waitsForMachine(seen.masters, params), undefined);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
-  assert.match(waitsForMachine(seen.masters, pins) ?? '', /lab-master-2 has 10.78.0.13.*10.78.0.23/);
-  assert.equal(waitsForMachine(seen.masters, { ...pins, strategy: 'in-place' }), undefined);
+  assert.match(waitsForMachine(seen.masters, params) ?? '', /lab-master-2 has 10.78.0.13.*10.78.0.23/);
+  assert.equal(waitsForMachine(seen.masters, { ...params, strategy: 'in-place' }), undefined);
   target(seen).node = unknown('timed out', '');
-  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  assert.equal(waitsForMachine(seen.masters, params), undefined);
   target(seen).machine = known({ state: 'none' }, '');
-  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  assert.equal(waitsForMachine(seen.masters, params), undefined);
 });
 
 test('on a dual-stack node the Machine only needs the address family that etcd uses', () => {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   knownValue(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
   const machine = knownValue(target(seen).machine);
   if (machine.state === 'present') machine.addresses = ['fd00::23', '10.78.0.13'];
-  assert.match(waitsForMachine(seen.masters, pins) ?? '', /has fd00::23, 10.78.0.13/);
+  assert.match(waitsForMachine(seen.masters, params) ?? '', /has fd00::23, 10.78.0.13/);
   if (machine.state === 'present') machine.addresses = ['fd00::13', '10.78.0.23'];
-  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  assert.equal(waitsForMachine(seen.masters, params), undefined);
 });
 
 test('the run does not wait for Machines if none is running', () => {
-  const seen = replaced({ pins });
+  const seen = replaced({ pins: params });
   for (const { machine } of seen.masters)
     Object.assign(knownValue(machine), { phase: 'Provisioning', addresses: [] });
-  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  assert.equal(waitsForMachine(seen.masters, params), undefined);
 });
 
 test('the quorum guard state is unknown while its condition is Unknown or missing', () => {

@@ -193,8 +193,8 @@ function attempt(fault: (typeof extraFaults)[number], observation: EtcdObservati
   }
 }
 
-function assertSafe(observation: EtcdObservation, { pins, steps }: EtcdPlan): void {
-  const { target, executor, survivors } = pins;
+function assertSafe(observation: EtcdObservation, { pins: params, steps }: EtcdPlan): void {
+  const { target, executor, survivors } = params;
   assert.equal(
     survivors.length,
     observation.masters.length - 1,
@@ -218,6 +218,6 @@ function assertSafe(observation: EtcdObservation, { pins, steps }: EtcdPlan): vo
   }
   assert.equal(
     steps.some(({ id }) => id === 'remove-member'),
-    pins.strategy === 'replace' && target.member !== undefined,
+    params.strategy === 'replace' && target.member !== undefined,
   );
 }

@@ -46,9 +46,9 @@ test('quorum is verified on every survivor before planning, and again before the
 test('a removal that removed nothing fails verification, regardless of the node name', () => {
   const name = 'ip-10-0-1-7.eu-central-1.compute.internal';
   const observation = addressChanged(name, '10.78.0.23', healthyCluster(['cp-x7k2p-0', 'cp-x7k2p-10', name]));
-  const { pins } = planFor(observation);
+  const { pins: params } = planFor(observation);
   const { missing } = verifyEtcdRecovered(observation, sameHashes(observation), {
-    pins,
+    pins: params,
     raftGapAtMost: 1_000,
   });
   assert.ok(

@@ -147,11 +147,11 @@ test('a deferred master is not reported as healthy when it is named', () => {
 });
 
 test('verification expects no member on a deferred master, unless etcd has started there', () => {
-  const { pins } = planFor(twoFenced(3));
+  const { pins: params } = planFor(twoFenced(3));
   const observation = onKubeadm(memberRemoved(stopped(dataLost()), 'master-2'));
   hostOf(observation, 'master-1').apiServerReady = true;
   const missing = () =>
-    verifyEtcdRecovered(observation, sameHashes(observation), { pins, raftGapAtMost: 1000 }).missing;
+    verifyEtcdRecovered(observation, sameHashes(observation), { pins: params, raftGapAtMost: 1000 }).missing;
   assert.deepEqual(missing(), []);
   etcdMaster(observation, 'master-2').view.self = etcdMaster(healthyCluster(), 'master-2').view.self;
   assert.match(missing().join(), /3 voters/);

@@ -22,12 +22,12 @@ const inPlace = planFor(addressChanged(), { policy: { ...defaultEtcdPolicy, inPl
 
 function missingAfter(
   change: (observation: EtcdObservation, hashes: DataHash[]) => unknown,
-  { pins } = plan,
+  { pins: params } = plan,
 ): string[] {
-  const observation = replaced({ pins });
+  const observation = replaced({ pins: params });
   const hashes = sameHashes(observation);
   change(observation, hashes);
-  return verifyEtcdRecovered(observation, hashes, { pins, raftGapAtMost: 1_000 }).missing;
+  return verifyEtcdRecovered(observation, hashes, { pins: params, raftGapAtMost: 1_000 }).missing;
 }
 
 test('verification passes with a replaced member, healthy members, identical data and a settled operator', () => {
@@ -54,10 +54,10 @@ test('an in-place update passes verification with the same member ID', () => {
 });
 
 test('an in-place update fails verification if a different member is at the address', () => {
-  const { pins } = inPlace;
+  const { pins: params } = inPlace;
   const observation = replaced(plan);
   const { missing } = verifyEtcdRecovered(observation, sameHashes(observation), {
-    pins,
+    pins: params,
     raftGapAtMost: 1_000,
   });
   assert.ok(missing.some((one) => one.includes('still member 8e9e05c52164694f')));
@@ -189,9 +189,9 @@ for (const [name, claim, change] of faults) {
 test('an empty object that existed before the run is not a fault', () => {
   const observation = addressChanged();
   knownValue(observation.operator).overrides = {};
-  const { pins } = planFor(observation);
+  const { pins: params } = planFor(observation);
   assert.deepEqual(
-    missingAfter((seen) => (knownValue(seen.operator).overrides = {}), { ...plan, pins }),
+    missingAfter((seen) => (knownValue(seen.operator).overrides = {}), { ...plan, pins: params }),
     [],
   );
 });

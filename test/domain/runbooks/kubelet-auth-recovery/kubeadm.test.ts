@@ -160,8 +160,8 @@ test('cluster-admin is removed from the certificate directory and the bootstrap 
 });
 
 test('without the CA key, a CSR is used only if the leading controller manager signs', () => {
-  const { pins, steps } = planOn(observe(down, missing, external));
-  assert.equal(strategyOf(pins), 'manualCsr');
+  const { pins: params, steps } = planOn(observe(down, missing, external));
+  assert.equal(strategyOf(params), 'manualCsr');
   assert.ok(!steps.some(({ id }) => id === 'graduate'));
   const unsigned = observe(
     down,

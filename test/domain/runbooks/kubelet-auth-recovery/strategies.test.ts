@@ -245,14 +245,14 @@ function hourLater(decision: KubeletDecision): void {
 }
 
 test('adminBootstrap takes the CA from the admin kubeconfig if it replaces the source file', () => {
-  const { pins } = planFor((observation, kubelet, decision) => {
+  const { pins: params } = planFor((observation, kubelet, decision) => {
     if (observation.powers.known) observation.powers.value.approveRequests = false;
     kubelet.kubeconfig = { state: 'missing' };
     kubelet.adminKubeconfigs = [{ ...adminFile, caSha256: 'cb'.repeat(32) }];
     decision.request.breakGlass = true;
   });
   assert.deepEqual(
-    [strategyOf(pins), pins.source, pins.caSha256],
+    [strategyOf(params), params.source, params.caSha256],
     ['adminBootstrap', adminFile.path, 'cb'.repeat(32)],
   );
 });

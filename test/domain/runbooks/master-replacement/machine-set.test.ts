@@ -147,15 +147,15 @@ describe('the decision under an active ControlPlaneMachineSet', () => {
     it(`has the same plan ${title}`, () => assert.deepEqual(planned(...changes), planned()));
 
   it('does not extend an approval to another Machine or another state of the set', () => {
-    const [{ pins }, manual] = [planned(), planned(inactive).pins];
-    assert.equal(isSameReplacement(pins, planned(machineGone).pins), true);
-    assert.equal(isSameReplacement(pins, planned(machine(1, { uid: 'other' })).pins), false);
-    assert.deepEqual([isSameReplacement(pins, manual), isSameReplacement(manual, pins)], [false, false]);
+    const [{ pins: params }, manual] = [planned(), planned(inactive).pins];
+    assert.equal(isSameReplacement(params, planned(machineGone).pins), true);
+    assert.equal(isSameReplacement(params, planned(machine(1, { uid: 'other' })).pins), false);
+    assert.deepEqual([isSameReplacement(params, manual), isSameReplacement(manual, params)], [false, false]);
   });
 });
 
 describe('the waits for the set', () => {
-  const { pins } = planned();
+  const { pins: params } = planned();
   const node: NamedNode = {
     name: 'new',
     uid: 'new',
@@ -169,10 +169,11 @@ describe('the waits for the set', () => {
     for (const change of changes) change(seen);
     return knownValue(seen.provision.registered);
   }
-  const found = (...changes: Change[]) => checkNewNode(registered([machineGone, nodeGone, ...changes]), pins);
+  const found = (...changes: Change[]) =>
+    checkNewNode(registered([machineGone, nodeGone, ...changes]), params);
 
   const offers = (...changes: Change[]) =>
-    JSON.stringify(checkOldNodeGone(registered([deleting, ...changes]), pins)).includes(
+    JSON.stringify(checkOldNodeGone(registered([deleting, ...changes]), params)).includes(
       'exclude-node-draining',
     );
 

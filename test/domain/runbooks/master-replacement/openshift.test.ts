@@ -138,12 +138,12 @@ describe('the decision to replace an OpenShift master', () => {
 });
 
 describe('the waits for a person', () => {
-  const pins = planned();
+  const params = planned();
   const { nodes, machines } = knownValue(observe().provision.registered);
   const gone = (some = nodes, left = machines) =>
-    textOf(checkOldNodeGone({ nodes: some, machines: left }, pins));
+    textOf(checkOldNodeGone({ nodes: some, machines: left }, params));
   const found = (...more: NamedNode[]) =>
-    textOf(checkNewNode({ nodes: [...nodes, ...more], machines }, pins));
+    textOf(checkNewNode({ nodes: [...nodes, ...more], machines }, params));
 
   it('ask for what is left to delete', () => {
     assert.match(gone([]), /delete machine \S*master-1`$/);
@@ -172,7 +172,7 @@ describe('the waits for a person', () => {
 
   it('do not pass the old host key on to the new Node', () => {
     const old = { entry: { address: '10.0.0.1', hostKey: 'ssh-ed25519 AAAA', sshHost: 'old' } };
-    assert.deepEqual(entryOf({ cluster: 'prod', pins: { ...pins, old }, node: newNode('a') }), {
+    assert.deepEqual(entryOf({ cluster: 'prod', pins: { ...params, old }, node: newNode('a') }), {
       address: '10.9.9.9',
     });
   });

@@ -75,8 +75,8 @@ describe('the plan of StaticPodRevision', () => {
   });
 
   it('pins the script that makes the change', () => {
-    const { steps, pins } = proposal().plan;
-    assert.deepEqual([steps[0]?.script, pins.scripts], [script, { [script.name]: script.sha256 }]);
+    const { steps, pins: params } = proposal().plan;
+    assert.deepEqual([steps[0]?.script, params.scripts], [script, { [script.name]: script.sha256 }]);
   });
 
   it('makes the change on the first master that is not stuck', () => {
@@ -117,7 +117,7 @@ describe('the plan of StaticPodRevision', () => {
 });
 
 describe('StaticPodRevision refuses, and its recheck objects', () => {
-  const { pins } = proposal().plan;
+  const { pins: params } = proposal().plan;
   const cases: [reason: string, when: string, StuckChange][] = [
     ['ApiUnreachable', 'without the API', ({ observation }) => apiUnreachable(observation)],
     [
@@ -238,14 +238,14 @@ describe('StaticPodRevision refuses, and its recheck objects', () => {
       const verdict = decide(change);
       assert.partialDeepStrictEqual(verdict, { kind: 'refuse', reason });
       assert.ok(verdict.evidence.length > 0 || reason === 'NoRevisionStuck');
-      assert.notEqual(checkBeforeForcing(stuckCluster(change).observation, pins), undefined);
+      assert.notEqual(checkBeforeForcing(stuckCluster(change).observation, params), undefined);
     });
 
   it('if another revision than the approved one is stuck', () => {
     const { observation } = stuckCluster();
-    assert.equal(checkBeforeForcing(observation, pins), undefined);
+    assert.equal(checkBeforeForcing(observation, params), undefined);
     for (const other of [{ revision: 8 }, { node: 'master-0' }, { operator: 'kubescheduler' as const }])
-      assert.notEqual(checkBeforeForcing(observation, { ...pins, ...other }), undefined);
+      assert.notEqual(checkBeforeForcing(observation, { ...params, ...other }), undefined);
   });
 });
 

@@ -74,14 +74,14 @@ async function assertRefused(...reasons: string[]): Promise<void> {
   const before = await mutableState(quorum);
   const recovery = await recoverEtcd(fixture, { node: NODE });
   const { outcome, report } = await waitForResult(recovery, 5 * 60_000);
-  const { status, reason = 'none', handOver = '' } = outcome;
+  const { status, reason = 'none', handOver: nextStep = '' } = outcome;
   assert.equal(status, 'refused', outcome.sentence);
   assert.ok(
     reasons.some((one) => one === reason),
     `${reason}: ${outcome.sentence}`,
   );
   assert.match(
-    handOver,
+    nextStep,
     reasons.includes('NodeNotReady') ? /KubeletAuthRecovery/ : /./,
     'the outcome includes a next step',
   );

@@ -10,8 +10,8 @@ export async function proposeRenewal(
   { propose }: KubeadmLab,
   mode: RenewalPlan['pins']['mode'],
 ): Promise<void> {
-  const { pins, residualRisk } = (await propose(t, 'ControlPlaneCertificates')).plan as RenewalPlan;
-  assert.equal(pins.mode, mode);
+  const { pins: params, residualRisk } = (await propose(t, 'ControlPlaneCertificates')).plan as RenewalPlan;
+  assert.equal(params.mode, mode);
   assert.equal(/downtime/.test(residualRisk[0] ?? ''), mode !== 'rolling');
 }
 

@@ -42,13 +42,13 @@ export async function restoreNewestData(
   await stopEtcd(kubeadm, newest);
   for (const node of reverted) await restoreData(lab, COPY, node);
 
-  const { pins } = (await propose(t, 'EtcdQuorumRestore', `--set-back=${reverted.join()}`))
+  const { pins: params } = (await propose(t, 'EtcdQuorumRestore', `--set-back=${reverted.join()}`))
     .plan as QuorumPlan;
-  const { node, way, path } = pins.restore?.source ?? {};
+  const { node, way, path } = params.restore?.source ?? {};
   assert.deepEqual({ node, way, path }, { node: newest, way: 'copy', path: '/var/lib/etcd/member' });
   await complete(t);
   assert.equal((await lab.etcdctl(first, ['get', MARKER, '--print-value-only'])).trim(), marker);
-  await assertDataLossMatchesPlan(t, writer, pins);
+  await assertDataLossMatchesPlan(t, writer, params);
   await assertEtcdHealthy(lab);
   await assertHealthyAndClean(fixture);
 }

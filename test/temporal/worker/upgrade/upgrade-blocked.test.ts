@@ -111,13 +111,13 @@ for (const released of releases)
         await approve(recovery, next);
       }
       const { outcome, state } = await recovery.result();
-      const { cluster, pins } = state.plan!;
+      const { cluster, pins: params } = state.plan!;
       return {
         status: outcome.status,
         steps: state.steps.map((step) => `${step.id} ${step.state}`),
         effects: simulators
           .get(cluster)!
-          .cluster.effects.map((effect) => effect.replaceAll(pins.runId, 'RUN')),
+          .cluster.effects.map((effect) => effect.replaceAll(params.runId, 'RUN')),
       };
     }
 
