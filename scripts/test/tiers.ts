@@ -93,7 +93,8 @@ export const TIERS: readonly Tier[] = [
     description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,
     suites: [
-      suite('activities/{etcd-space,shell}/**/*'),
+      suite('activities/shell/*'),
+      suite('activities/{etcd-space,shell/*}/**/*'),
       suite('activities/{access,cluster/kubelet,kubelet-*}/**/*'),
     ],
     run: inParallel,
