@@ -13,6 +13,7 @@ import {
 } from '../programs.ts';
 import { isDueToOtherMembers, wasInterrupted } from './interruption.ts';
 import { errorsOn, isMentioned } from './mentions.ts';
+import { awaitsEtcdRunbook } from './stopped-member.ts';
 import { isExplained, suspectsOf } from './suspects.ts';
 
 /** For this long after the kubelet starts, a component that is down without a crash may still be starting. */
@@ -34,12 +35,13 @@ export function blameOn(
 
   const named = namedByNode(master, own, all);
   if (named) return result(named, true);
+  const stopped = all.find((one) => awaitsEtcdRunbook(one, master, causes, observation));
   const candidates = all.filter(
     (one) =>
       one.choice !== 'keep' &&
       one.readBy.some((program) => mayAffect(program, failing)) &&
       !namesFormerAddress(one, all, master) &&
-      !awaitsNewMember(one, master, causes),
+      one !== stopped,
   );
   const errors = errorsOn(master, own, observation);
   const mentioned = candidates.filter((one) => isMentioned(one, errors));
@@ -50,7 +52,9 @@ export function blameOn(
   const unusable = unusableByCpr(all, own);
   if (unusable.length > 0) return result(unusable, true);
   const needsNoGuess = (cause: Finding) =>
-    isExplained(cause) || isDueToOtherMembers(cause, master, observation);
+    isExplained(cause) ||
+    isDueToOtherMembers(cause, master, observation) ||
+    (stopped !== undefined && cause.code === 'EtcdQuorumLost');
   if (own.every(needsNoGuess) || mayBeStarting(master, own)) return undefined;
   const isCleared = (one: Difference) => one.history === 'deliberate' && wasInterrupted(one, observation);
   const likely = mostLikely(
@@ -96,17 +100,6 @@ function namesFormerAddress(difference: Difference, all: Difference[], master: M
 function hasAddress(lines: string[], address: string): boolean {
   const text = lines.join('\n');
   return [...text.split(/[^\d.]+/), ...text.split(/[^\da-f:]+/i)].includes(address);
-}
-
-/** etcd cannot start on a master whose member was removed. EtcdRecovery adds one, with the quarantined manifest. */
-function awaitsNewMember(
-  { path, sha256 }: Difference,
-  { name, kubelet }: MasterObservation,
-  causes: Finding[],
-): boolean {
-  const hasCopy = valueOf(kubelet)?.traces.etcd?.some(({ manifestOut }) => manifestOut) ?? false;
-  const hasNoMember = causes.some(({ code, node }) => code === 'EtcdMemberNotRejoined' && node === name);
-  return sha256 === 'missing' && path.endsWith('/etcd.yaml') && hasCopy && hasNoMember;
 }
 
 /** No program reads the administrator's kubeconfig, so it is only to blame if cpr could not use it. */

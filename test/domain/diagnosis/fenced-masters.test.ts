@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, it, test } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
 import { isCause } from '../../../domain/diagnosis/causes/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { twoFenced } from '../../support/etcd/kubeadm.ts';
-import { knownValue } from '../../support/etcd/observations.ts';
+import { etcdMaster, knownValue } from '../../support/etcd/observations.ts';
+import { altered, type Break, withDifferences } from '../../support/faults/blame.ts';
 import { missingFile } from '../../support/faults/differences.ts';
 import { type BreakableMaster, observeOutage } from '../../support/faults/outage.ts';
 import { retainedEtcdData } from '../../support/leftovers.ts';
@@ -57,4 +58,45 @@ test('a manifest of which no quarantine has a copy is written again', () => {
     findings.filter(({ differences }) => differences).map(({ node }) => node),
     ['master-1'],
   );
+});
+
+const exits: Break = (on) => on.exit('etcd', 'stopped');
+const works: Break = () => {};
+const corrupt: Break = (on) => {
+  exits(on);
+  on.isCorrupt = true;
+};
+
+function runbookFor(...masters: Break[]) {
+  const { observation, etcd } = observeOutage(...masters);
+  for (const { name } of observation.masters.filter(({ differences }) => differences))
+    knownValue(etcdMaster(etcd, name).host).manifest.state = 'missing';
+  const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, ''), etcd);
+  return chooseRunbook(findings)?.runbook.name;
+}
+
+describe("a member whose manifest is only in the operator's revision", () => {
+  const manifest = {
+    ...missingFile('etcd', '/etc/kubernetes/manifests/etcd-pod.yaml'),
+    reference: 'revision' as const,
+  };
+  const stopped = withDifferences(exits, manifest);
+
+  it('is left to the quorum restore, which checks its data, if the quorum is lost', () => {
+    assert.equal(runbookFor(stopped, works, corrupt), 'EtcdQuorumRestore');
+    assert.equal(runbookFor(stopped, stopped, stopped), 'EtcdQuorumRestore');
+  });
+
+  it('is not blamed on another edit of its master', () => {
+    const edited = withDifferences(exits, manifest, altered('maxPods', { readBy: ['kubelet'] }));
+    assert.equal(runbookFor(edited, works, corrupt), 'EtcdQuorumRestore');
+  });
+
+  it('is started again on a single master', () => {
+    assert.equal(runbookFor(stopped), 'ConfigurationRollback');
+  });
+
+  it('is started again if the others have a quorum', () => {
+    assert.equal(runbookFor(stopped, works, works), 'ConfigurationRollback');
+  });
 });
