@@ -151,7 +151,7 @@ export async function approveRequest(
  */
 const WAIT_MS = 480_000;
 
-/** Waits for the result. Throws immediately if the run blocks, so that the test does not hang. */
+/** Waits for the result. Throws early if the run blocks or waits for an approval, so that the test does not hang. */
 export async function waitForResult(
   recovery: Pick<Recovery, 'query' | 'result'>,
   waitMs = WAIT_MS,
@@ -159,6 +159,7 @@ export async function waitForResult(
   const result = recovery.result();
   result.catch(() => {});
   const deadline = Date.now() + waitMs;
+  let activeAt = Date.now();
   let last: RunState | undefined;
   for (;;) {
     const first = await Promise.race([result, sleep(500)]);
@@ -166,7 +167,9 @@ export async function waitForResult(
     // Queries fail while no worker is running, which is not an error here.
     last = (await recovery.query(stateQuery).catch(() => undefined)) ?? last;
     if (last?.blocked) throw new Error(`blocked at ${last.blocked.stepId}: ${last.blocked.error}`);
-    if (Date.now() > deadline)
+    // A long wait is meant for the steps of a plan, and not for an approval that the test will never give.
+    if (last?.phase !== 'waiting-for-approval') activeAt = Date.now();
+    if (Date.now() > deadline || Date.now() > activeAt + WAIT_MS)
       throw new Error(`timed out waiting for the result: ${JSON.stringify(last?.timeline, null, 2)}`);
   }
 }
