@@ -96,3 +96,8 @@ export const referenceNames: Record<Reference, string> = {
   'nearest valid file': 'the nearest valid file',
   defaults: 'the default',
 };
+
+/** Whether the difference is a missing etcd manifest. Reverting it starts a member that someone may have stopped. */
+export function isMissingEtcdManifest({ path, sha256 }: Difference): boolean {
+  return sha256 === 'missing' && /\/etcd(-pod)?\.yaml$/.test(path);
+}

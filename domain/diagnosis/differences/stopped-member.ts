@@ -1,4 +1,4 @@
-import type { Difference } from '../../cluster/host/differences.ts';
+import { type Difference, isMissingEtcdManifest } from '../../cluster/host/differences.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { isFixedBy } from '../causes/causes.ts';
@@ -9,16 +9,16 @@ import type { Finding } from '../finding.ts';
  * would start the member without that runbook's checks of its data.
  */
 export function awaitsEtcdRunbook(
-  { path, sha256, reference }: Difference,
+  difference: Difference,
   master: MasterObservation,
   causes: Finding[],
   { masters }: Observation,
 ): boolean {
-  if (sha256 !== 'missing' || !/\/etcd(-pod)?\.yaml$/.test(path)) return false;
+  if (!isMissingEtcdManifest(difference)) return false;
   // Without a quorum, a member with older data can help to elect a leader that lacks acknowledged writes. The restore
   // can start a member only from a manifest that exists, such as that of an OpenShift revision.
   const needsQuorum = masters.length > 1 && causes.some((cause) => isFixedBy('EtcdQuorumRestore', cause));
-  return (needsQuorum && reference === 'revision') || awaitsNewMember(master, causes);
+  return (needsQuorum && difference.reference === 'revision') || awaitsNewMember(master, causes);
 }
 
 /** etcd cannot start on a master whose member was removed. EtcdRecovery adds one, with the quarantined manifest. */

@@ -1,4 +1,9 @@
-import { type Blame, type Difference, onlyThis } from '../../cluster/host/differences.ts';
+import {
+  type Blame,
+  type Difference,
+  isMissingEtcdManifest,
+  onlyThis,
+} from '../../cluster/host/differences.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { isFixedBy } from '../../diagnosis/causes/causes.ts';
 import { diffOf } from '../../diagnosis/differences/describe.ts';
@@ -41,6 +46,10 @@ export function revertChanges(blame: Blame): Change[] {
   });
 }
 
+/** etcd is stopped this way before its data is replaced, and no file shows whether that happened. */
+const olderDataWarning =
+  'if someone replaced the data of the stopped etcd with an older copy, starting it can lose writes';
+
 export function summaryOfReverts(
   blames: Blame[],
   nodes: string[],
@@ -52,6 +61,7 @@ export function summaryOfReverts(
   const notes = [
     ...blamed.flatMap(({ consequence }) => (consequence ? `you chose this although ${consequence}` : [])),
     ...blamed.flatMap(({ correction, setting }) => (setting && correction !== onlyThis ? correction! : [])),
+    ...(blamed.some(isMissingEtcdManifest) ? [olderDataWarning] : []),
   ].map((note) => asSentence(note));
   return {
     plan: `Correct ${files} on ${listOf(nodes)}. If that does not help, put the current files back.`,

@@ -9,7 +9,7 @@ import type { DifferenceChoices } from '../../../domain/run/choices/difference.t
 import { defaultPolicy } from '../../../domain/run/policy/policy.ts';
 import { configurationRollback } from '../../../domain/runbooks/configuration-rollback/runbook.ts';
 import { altered, type Break, causeOf, withDifferences } from '../../support/faults/blame.ts';
-import { difference } from '../../support/faults/differences.ts';
+import { difference, missingFile } from '../../support/faults/differences.ts';
 import { diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
 import { observedAt } from '../../support/observations.ts';
 
@@ -242,6 +242,12 @@ describe('the plan', () => {
     assert.equal(revertedBy(undefined, [risky]), 'NoNodeSelected');
     assert.match(causeOf(fault, risky).fix!, /encryption.* --revert 0000000d/);
     assert.match(JSON.stringify(decide({ revert: ['0000000d'] }, fault, risky)), /although [^"]*encryption/);
+  });
+
+  it('warns about older data only if it starts a stopped etcd', () => {
+    const manifest = missingFile('etcd', '/etc/kubernetes/manifests/etcd.yaml');
+    assert.match(JSON.stringify(decide(undefined, etcdExits, manifest)), /older copy/);
+    assert.doesNotMatch(JSON.stringify(decide(undefined, fault, ...items)), /older copy/);
   });
 });
 
