@@ -1,4 +1,4 @@
-import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
+import { API_POD, MANIFESTS } from '../../../lab/cluster/node-files/paths.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { isApiServerReady, on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -29,9 +29,9 @@ export async function enableEncryption(lab: Lab): Promise<void> {
   const flag = `--encryption-provider-config=${configOn(lab)}`;
   for (const node of lab.masters) {
     if (lab.platform !== 'kubeadm') {
-      await editApiServer(lab, node, (manifest) =>
-        manifest.replace(/^( +- )--etcd-servers/m, `$1${flag}\n$&`),
-      );
+      await editApiServer(lab, node, (manifest) => withFlag(manifest, flag));
+      // The operator would make the change in a revision, so the manifest must not differ from its revision's copy.
+      await on(lab, node, 'cp', `${MANIFESTS}/kube-apiserver-pod.yaml`, API_POD);
       continue;
     }
     const edit = `/encryption-provider/d; s,^\\( *- \\)--etcd-servers,\\1${flag}\\n&,`;
@@ -40,4 +40,12 @@ export async function enableEncryption(lab: Lab): Promise<void> {
     );
     await waitUntil(`${node}: API server ready`, () => isApiServerReady(lab, node), { withinMs: 180_000 });
   }
+}
+
+function withFlag(manifest: string, flag: string): string {
+  const pod = JSON.parse(manifest);
+  const { args } = pod.spec.containers.find(({ name }: { name: string }) => name === 'kube-apiserver');
+  if (args.includes(flag)) return manifest;
+  args.push(flag);
+  return JSON.stringify(pod);
 }
