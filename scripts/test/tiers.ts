@@ -93,8 +93,7 @@ export const TIERS: readonly Tier[] = [
     description: 'node scripts and the slower activities on fake nodes',
     onRequest: true,
     suites: [
-      suite('activities/shell/*'),
-      suite('activities/{etcd-space,shell/*}/**/*'),
+      suite('activities/{etcd-space,shell}/**/*'),
       suite('activities/{access,cluster/kubelet,kubelet-*}/**/*'),
     ],
     run: inParallel,
