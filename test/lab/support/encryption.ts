@@ -1,9 +1,9 @@
-import { API_POD, MANIFESTS } from '../../../lab/cluster/node-files/paths.ts';
+import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
 import { restartContainers } from '../../../lab/faults/kubeadm/control-plane.ts';
 import { isApiServerReady, on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import type { Lab } from '../../../lab/lab.ts';
-import { editApiServer } from './etcd/servers.ts';
+import { editApiServer, MANIFEST } from './etcd/servers.ts';
 
 function configOn({ platform }: Lab): string {
   return platform === 'kubeadm'
@@ -31,7 +31,7 @@ export async function enableEncryption(lab: Lab): Promise<void> {
     if (lab.platform !== 'kubeadm') {
       await editApiServer(lab, node, (manifest) => withFlag(manifest, flag));
       // The operator would make the change in a revision, so the manifest must not differ from its revision's copy.
-      await on(lab, node, 'cp', `${MANIFESTS}/kube-apiserver-pod.yaml`, API_POD);
+      await on(lab, node, 'cp', MANIFEST, API_POD);
       continue;
     }
     const edit = `/encryption-provider/d; s,^\\( *- \\)--etcd-servers,\\1${flag}\\n&,`;

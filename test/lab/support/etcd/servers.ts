@@ -3,7 +3,7 @@ import { MANIFESTS } from '../../../../lab/cluster/node-files/paths.ts';
 import type { Lab } from '../../../../lab/handle.ts';
 import { waitUntil } from '../../../../lab/host/wait.ts';
 
-const MANIFEST = `${MANIFESTS}/kube-apiserver-pod.yaml`;
+export const MANIFEST = `${MANIFESTS}/kube-apiserver-pod.yaml`;
 const TEMPORARY_MANIFEST = '/etc/kubernetes/.kube-apiserver-pod.yaml';
 
 /**
