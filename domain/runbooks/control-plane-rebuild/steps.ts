@@ -56,25 +56,28 @@ const renew: RebuildStep = {
 const start: RebuildStep = {
   id: 'start',
   title: ({ pins: params }) => `Start the control plane${isMoved(params) ? ' at its new address' : ''}`,
-  text: ({ pins: params, pins: { oldAddress, machine } }) => ({
-    sentence: 'Start the control plane, after checking again that the old one does not respond',
-    changes: [
-      ...(isMoved(params)
-        ? [
-            {
-              what: "the address in the certificates, the configuration and kubeadm's ConfigMaps",
-              from: oldAddress,
-              to: machine.address,
-            },
-          ]
-        : []),
-      { what: 'the kubelet', from: 'stopped', to: 'running, with a new client certificate' },
-      { what: 'pods that were created after the backup', from: 'running', to: 'stopped by their kubelets' },
-    ],
-    risk: 'irreversible',
-    pointOfNoReturn: true,
-    proof: 'the kubelet has started',
-  }),
+  text: ({ pins: params }) => {
+    const { oldAddress, machine } = params;
+    return {
+      sentence: 'Start the control plane, after checking again that the old one does not respond',
+      changes: [
+        ...(isMoved(params)
+          ? [
+              {
+                what: "the address in the certificates, the configuration and kubeadm's ConfigMaps",
+                from: oldAddress,
+                to: machine.address,
+              },
+            ]
+          : []),
+        { what: 'the kubelet', from: 'stopped', to: 'running, with a new client certificate' },
+        { what: 'pods that were created after the backup', from: 'running', to: 'stopped by their kubelets' },
+      ],
+      risk: 'irreversible',
+      pointOfNoReturn: true,
+      proof: 'the kubelet has started',
+    };
+  },
   script: 'commit-rebuild.sh',
   alsoRuns: [
     'probe-ports.sh',

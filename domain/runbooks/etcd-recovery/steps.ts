@@ -42,23 +42,26 @@ const quarantine: EtcdStep = {
   id: 'quarantine',
   title: ({ target }) => `Stop etcd on ${target} and quarantine its data`,
   when: ({ fault, state, pins: params }) => needsQuarantine(fault, state, params),
-  text: ({ pins: params, pins: { target } }) => ({
-    sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
-    changes: [
-      {
-        what: `${dataDirectory(params, target.node)}/member on ${target.node}`,
-        from: 'data that etcd cannot use',
-        to: `moved to ${quarantineDirectory(params, target.node)}, on the same file system, after its containers have stopped`,
-      },
-      {
-        what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
-        from: 'in place',
-        to: recoveryOn(params).quarantine.manifest,
-      },
-    ],
-    undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${recoveryOn(params).quarantine.undo}`,
-    proof: `the data is in quarantine, and ${recoveryOn(params).quarantine.proof}`,
-  }),
+  text: ({ pins: params }) => {
+    const { target } = params;
+    return {
+      sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
+      changes: [
+        {
+          what: `${dataDirectory(params, target.node)}/member on ${target.node}`,
+          from: 'data that etcd cannot use',
+          to: `moved to ${quarantineDirectory(params, target.node)}, on the same file system, after its containers have stopped`,
+        },
+        {
+          what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
+          from: 'in place',
+          to: recoveryOn(params).quarantine.manifest,
+        },
+      ],
+      undo: `the data is restored only while the member is still listed, never after its removal; the manifest is ${recoveryOn(params).quarantine.undo}`,
+      proof: `the data is in quarantine, and ${recoveryOn(params).quarantine.proof}`,
+    };
+  },
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],
   advice: memberUnchangedAdvice,
@@ -95,29 +98,32 @@ const addMember: EtcdStep = {
   id: 'add-member',
   title: ({ target }) => `Add a new member on ${target}`,
   when: ({ pins: params }) => recoveryOn(params).joinStep === addMember.id,
-  text: ({ pins: params, pins: { target, executor, clusterId } }) => ({
-    sentence: `Add a new member on ${target.node} as a learner through ${executor.node}, start it, and promote it once it has caught up`,
-    changes: [
-      {
-        what: `member at ${target.newPeerUrl} of cluster ${clusterId}`,
-        from: 'absent',
-        to: 'a learner, then a voter',
-      },
-      {
-        what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
-        from: 'removed',
-        to: 'in place, with the current members in --initial-cluster and --initial-cluster-state=existing',
-      },
-      {
-        what: `the API server and the kubelet on ${target.node}`,
-        from: 'without etcd',
-        to: 'restarted',
-      },
-    ],
-    risk: 'irreversible',
-    ...(target.member ? {} : { pointOfNoReturn: true }),
-    proof: `${executor.node} lists the member as a voter`,
-  }),
+  text: ({ pins: params }) => {
+    const { target, executor, clusterId } = params;
+    return {
+      sentence: `Add a new member on ${target.node} as a learner through ${executor.node}, start it, and promote it once it has caught up`,
+      changes: [
+        {
+          what: `member at ${target.newPeerUrl} of cluster ${clusterId}`,
+          from: 'absent',
+          to: 'a learner, then a voter',
+        },
+        {
+          what: `${platformOf(params).layout.etcdManifest} on ${target.node}`,
+          from: 'removed',
+          to: 'in place, with the current members in --initial-cluster and --initial-cluster-state=existing',
+        },
+        {
+          what: `the API server and the kubelet on ${target.node}`,
+          from: 'without etcd',
+          to: 'restarted',
+        },
+      ],
+      risk: 'irreversible',
+      ...(target.member ? {} : { pointOfNoReturn: true }),
+      proof: `${executor.node} lists the member as a voter`,
+    };
+  },
   script: etcdScripts.join,
   alsoRuns: [etcdScripts.addLearner],
   advice: ({ target }) =>

@@ -23,17 +23,20 @@ const approveMasters: NodeCertificateStep = {
   id: 'masters',
   title: 'Approve CSRs for masters',
   when: ({ pins: params }) => params.masters.length > 0,
-  text: ({ pins: params, pins: { masters } }) => ({
-    sentence: `Approve CSRs for masters, one at a time: ${theKubelets(masters)} on ${listOf(masters)}`,
-    changes: changesOn(listOf(masters), params),
-    risk: 'irreversible',
-    pointOfNoReturn: true,
-    proof:
-      masters.length === 1
-        ? 'etcd is available, and the kubelet has picked up its certificates'
-        : 'each kubelet has picked up its certificates; a majority of etcd members is healthy before each master',
-    skipMeans: 'masters that are still waiting get no certificates',
-  }),
+  text: ({ pins: params }) => {
+    const { masters } = params;
+    return {
+      sentence: `Approve CSRs for masters, one at a time: ${theKubelets(masters)} on ${listOf(masters)}`,
+      changes: changesOn(listOf(masters), params),
+      risk: 'irreversible',
+      pointOfNoReturn: true,
+      proof:
+        masters.length === 1
+          ? 'etcd is available, and the kubelet has picked up its certificates'
+          : 'each kubelet has picked up its certificates; a majority of etcd members is healthy before each master',
+      skipMeans: 'masters that are still waiting get no certificates',
+    };
+  },
   ...scripts,
 };
 
@@ -44,7 +47,8 @@ const approveWorkers: NodeCertificateStep = {
   id: 'workers',
   title: 'Approve CSRs for worker nodes',
   when: ({ pins: params }) => params.workers.length > 0,
-  text: ({ pins: params, pins: { masters, workers } }) => {
+  text: ({ pins: params }) => {
+    const { masters, workers } = params;
     const batches = workers.length === 1 ? '' : `, ${workerConcurrency} at a time`;
     return {
       sentence: `Approve CSRs for worker nodes${batches}: ${theKubelets(workers)} on ${shortListOf(workers)}`,

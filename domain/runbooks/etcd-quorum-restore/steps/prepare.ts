@@ -27,17 +27,20 @@ export const prepare: QuorumStep = {
   id: 'prepare',
   title: ({ pins: params }) => titles[params.restore!.source.way],
   when: ({ pins: params }) => params.restore !== undefined,
-  text: ({ pins: params, pins: { restore, first } }) => ({
-    sentence: `Prepare the new data from ${sourceText(restore!.source)}, without stopping anything`,
-    target: first,
-    changes: {
-      what: `${quarantineDirectory(params, first)}/restored on ${first}`,
-      from: 'absent',
-      to: `a single member with a new cluster token, at revision ${restore!.raisedTo}; earlier revisions are marked as compacted`,
-    },
-    undo: 'delete the new data; any snapshot taken is kept',
-    proof: `the snapshot's integrity trailer and pages are valid, its revision is at least ${restore!.source.revision}, the revision is bumped, and the restored data accepts a write`,
-  }),
+  text: ({ pins: params }) => {
+    const { restore, first } = params;
+    return {
+      sentence: `Prepare the new data from ${sourceText(restore!.source)}, without stopping anything`,
+      target: first,
+      changes: {
+        what: `${quarantineDirectory(params, first)}/restored on ${first}`,
+        from: 'absent',
+        to: `a single member with a new cluster token, at revision ${restore!.raisedTo}; earlier revisions are marked as compacted`,
+      },
+      undo: 'delete the new data; any snapshot taken is kept',
+      proof: `the snapshot's integrity trailer and pages are valid, its revision is at least ${restore!.source.revision}, the revision is bumped, and the restored data accepts a write`,
+    };
+  },
   script: 'prepare-restore.sh',
   advice: () =>
     'Nothing was stopped, and the old data is unchanged. Do not restart any member that is still running. Fix the reported error and retry, or abort and choose another source with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
@@ -65,7 +68,8 @@ export const fence: QuorumStep = {
   id: 'fence',
   title: 'Stop etcd and quarantine the old data',
   when: ({ pins: params }) => params.fenced.length > 0,
-  text: ({ pins: params, pins: { fenced } }) => {
+  text: ({ pins: params }) => {
+    const { fenced } = params;
     const kubeletRestart = platformOf(params).members.startsWithoutData
       ? '; the kubelet is restarted, so that it cannot start etcd again'
       : '';
