@@ -11,7 +11,7 @@ import {
   respondsLocally,
   secondsSince,
 } from '../programs.ts';
-import { isDueToOtherMembers, wasInterrupted } from './interruption.ts';
+import { awaitsOtherMembers, wasInterrupted } from './interruption.ts';
 import { errorsOn, isMentioned } from './mentions.ts';
 import { awaitsEtcdRunbook } from './stopped-member.ts';
 import { isExplained, suspectsOf } from './suspects.ts';
@@ -51,10 +51,9 @@ export function blameOn(
   if (proven.length > 0) return result(nearest(proven, failing), true);
   const unusable = unusableByCpr(all, own);
   if (unusable.length > 0) return result(unusable, true);
+  const lacksMembers = stopped !== undefined || awaitsOtherMembers(master, observation);
   const needsNoGuess = (cause: Finding) =>
-    isExplained(cause) ||
-    isDueToOtherMembers(cause, master, observation) ||
-    (stopped !== undefined && cause.code === 'EtcdQuorumLost');
+    isExplained(cause) || (cause.code === 'EtcdQuorumLost' && lacksMembers);
   if (own.every(needsNoGuess) || mayBeStarting(master, own)) return undefined;
   const isCleared = (one: Difference) => one.history === 'deliberate' && wasInterrupted(one, observation);
   const likely = mostLikely(

@@ -3,7 +3,6 @@ import type { Component, Program } from '../../cluster/host/programs.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { failedWith } from '../../cluster/reading.ts';
 import { quorumOf } from '../../cluster/topology.ts';
-import type { Finding } from '../finding.ts';
 import { failedContainerOf, mainContainerOf, respondsLocally, secondsSince, unitOf } from '../programs.ts';
 
 /** The kubelet's longest delay before it restarts a container. */
@@ -32,14 +31,10 @@ export function wasInterrupted({ readBy, at = '' }: Difference, { masters }: Obs
 }
 
 /** Whether this master's etcd runs, and so many others are down that no change to its files could restore the quorum. */
-export function isDueToOtherMembers(
-  { code }: Finding,
-  master: MasterObservation,
-  { masters }: Observation,
-): boolean {
+export function awaitsOtherMembers(master: MasterObservation, { masters }: Observation): boolean {
   const isRunning = mainContainerOf(master, 'etcd')?.running === true && !failedContainerOf(master, 'etcd');
   const left = masters.filter((one) => !isMemberDown(one));
-  return code === 'EtcdQuorumLost' && isRunning && left.length < quorumOf(masters.length);
+  return isRunning && left.length < quorumOf(masters.length);
 }
 
 function isMemberDown(master: MasterObservation): boolean {
