@@ -15,6 +15,11 @@ export function canonicalHost(host: string): string {
   return new URL(candidate).hostname.replace(/^\[|\]$/g, '');
 }
 
+/** Tells an IP address from a host name, without checking that it is valid. */
+export function isIpAddress(host: string): boolean {
+  return /^[\d.]+$|:/.test(host);
+}
+
 /** The normalized host of a URL; empty if the URL is invalid. */
 export function hostOf(url: string): string {
   return URL.canParse(url) ? canonicalHost(new URL(url).hostname) : '';

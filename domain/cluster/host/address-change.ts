@@ -1,4 +1,4 @@
-import { hostsOf, isV6 } from '../etcd/addresses.ts';
+import { hostsOf, isIpAddress, isV6 } from '../etcd/addresses.ts';
 import type { MasterObservation } from '../observation.ts';
 import { valueOf } from '../reading.ts';
 import type { HostConfiguration } from './configuration.ts';
@@ -98,6 +98,6 @@ export function stalePeerUrls({ host, member }: MasterObservation) {
 /** A host name may resolve to either address, so only IP addresses are compared. */
 function haveOtherAddresses(listed: string[], configured: string[]): boolean {
   const [left, right] = [hostsOf(listed), hostsOf(configured)];
-  const areAddresses = [...left, ...right].every((host) => /^[\d.]+$|:/.test(host));
+  const areAddresses = [...left, ...right].every(isIpAddress);
   return areAddresses && right.length > 0 && !left.some((host) => right.includes(host));
 }

@@ -1,4 +1,4 @@
-import { hostOf } from '../../cluster/etcd/addresses.ts';
+import { hostOf, isIpAddress } from '../../cluster/etcd/addresses.ts';
 import type {
   HostConfiguration,
   PodMisconfiguration,
@@ -201,7 +201,7 @@ const etcdEndpoint: Rule = ({
   const port = Number(Object.entries(ports).find(([, role]) => role === 'etcd client')?.[0]);
   // A host name may resolve to this master.
   const mayBeLocal = (host: string) =>
-    !/^[\d.]+$|:/.test(host) || ['127.0.0.1', '::1', ...(addresses ?? [host])].includes(host);
+    !isIpAddress(host) || ['127.0.0.1', '::1', ...(addresses ?? [host])].includes(host);
   const isLocal = (url: string) =>
     url.startsWith('https:') && url.replace(/\/$/, '').endsWith(`:${port}`) && mayBeLocal(hostOf(url));
   return servers.length === 0 || servers.some(isLocal)

@@ -1,4 +1,4 @@
-import { canonicalHost } from '../../cluster/etcd/addresses.ts';
+import { canonicalHost, isIpAddress } from '../../cluster/etcd/addresses.ts';
 import { mismatchesOf } from '../../cluster/kubelet/csr.ts';
 import {
   bootstrapRequester,
@@ -118,7 +118,7 @@ const addressTypes = ['InternalIP', 'ExternalIP'];
 
 /** Classifies addresses as the kubelet does: a hostname may be an IP address. */
 function keyOf({ type, address }: KnownNode['addresses'][number]): string[] {
-  const isAddress = addressTypes.includes(type) || (type === 'Hostname' && /^[\d.]+$|:/.test(address));
+  const isAddress = addressTypes.includes(type) || (type === 'Hostname' && isIpAddress(address));
   if (isAddress) return [`IP:${canonicalHost(address)}`];
   return dnsTypes.includes(type) ? [`DNS:${address}`] : [];
 }

@@ -1,3 +1,4 @@
+import { isIpAddress } from '../../../cluster/etcd/addresses.ts';
 import { listOf, timeText } from '../../../text.ts';
 import { progressText } from '../facts.ts';
 import { masterCount, type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
@@ -122,6 +123,12 @@ export function warnings(params: QuorumParameters): string[] {
       unauthenticated,
       (list) =>
         `The kubelet on ${list} has no valid client certificate and needs another runbook after this one.`,
+    ],
+    [
+      // A rescue lists a master by its address if it cannot find the name. Node scripts run only on the named node.
+      restore ? params.silent.filter(isIpAddress) : [],
+      (list) =>
+        `cpr cannot fence ${list} unless the address is also the node name. Run \`cpr rescue\` again as soon as such a master is back.`,
     ],
     [
       empty,

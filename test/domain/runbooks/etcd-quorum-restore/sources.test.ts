@@ -81,3 +81,14 @@ test('the plan names the quarantine directory for each disk layout', () => {
     ['in /var/lib/etcd/quarantine-a1b2c3d4e5f6', 'in /var/lib/etcd-quarantine-a1b2c3d4e5f6'],
   );
 });
+
+test('the plan warns that an unreachable master may not be fenced if only its address is known', () => {
+  const plan = quorumPlan(inspected('stopped', 'lost', 'lost'));
+  const impactWith = (silent: string[]) =>
+    summaryOfQuorumPlan({ ...plan, pins: { ...plan.pins, silent } }).impact;
+  assert.doesNotMatch(impactWith(['master-2']), /cannot fence/);
+  assert.match(
+    impactWith(['master-2', '10.0.0.11', 'fd00::2']),
+    /cannot fence 10\.0\.0\.11 and fd00::2 unless/,
+  );
+});
