@@ -10,10 +10,6 @@ import { openEtcdFixture } from '../support/etcd/recoveries.ts';
 import type { LabFixture } from '../support/lab-fixture.ts';
 import { labs, useLab } from '../support/use-lab.ts';
 
-/**
- * Needs a dedicated lab because a node's address changes permanently. Uses the older operator; 416.test.ts has its
- * other cases.
- */
 const lab = await useLab(labs['openshift-4.16']);
 const NODE = 'master-1';
 const policy = { seenFor: '20s' };

@@ -7,6 +7,7 @@ import { SHORT_DELAYS } from '../../../lab/platform/delays.ts';
 import { addressOf } from '../../../lab/settings.ts';
 import type { UpOptions } from '../../../lab/up.ts';
 import { silentProgress } from '../../../lib/progress.ts';
+import { removeRetained } from './leftovers.ts';
 
 export interface LabRequest extends Omit<UpOptions, 'progress' | 'signal' | 'chooseSource'> {
   /** The tests need an unused lab, or leave changes that a healthy cluster does not reveal. */
@@ -50,6 +51,8 @@ export async function useLab({ isExclusive, ...options }: LabRequest): Promise<L
   );
   if (running && (isExclusive || !(await isReusable(running, description)))) await labDown({ progress });
   const lab = await labUp({ ...options, progress });
+  // The previous file's snapshots and quarantines would look like leftovers of this file's runs.
+  if (running) await removeRetained(lab);
   writeFileSync(descriptionFile(lab), isExclusive ? 'exclusive' : description);
   return lab;
 }

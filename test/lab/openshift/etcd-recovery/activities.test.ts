@@ -28,7 +28,6 @@ import { loadInventory, realClusters } from '../../../../worker/config/inventory
 import { memberLines, revisionOf, untilSettled, untilThreeVoters } from '../../support/etcd/operator.ts';
 import { useLab } from '../../support/use-lab.ts';
 
-/** Needs a dedicated lab because the tests remove a member. */
 const lab = await useLab({ platform: 'main', delays: SHORT_ROLLOUTS });
 const progress = silentProgress();
 

@@ -10,7 +10,6 @@ import { approve, waitForResult } from '../../support/lab-fixture.ts';
 import { retainedPaths } from '../../support/leftovers.ts';
 import { labs, useLab } from '../../support/use-lab.ts';
 
-/** Needs a dedicated lab because a node's address changes permanently. */
 const lab = await useLab(labs.openshift);
 const fixture = await openEtcdFixture({ inPlace: true, seenFor: '20s' });
 await fixture.startWorker();

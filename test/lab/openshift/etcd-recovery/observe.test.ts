@@ -23,7 +23,6 @@ import { loadInventory, realClusters } from '../../../../worker/config/inventory
 import { untilMembersRolledOut, untilSettled, untilThreeVoters } from '../../support/etcd/operator.ts';
 import { useLab } from '../../support/use-lab.ts';
 
-/** Needs a dedicated lab: each of the four faults is observed for at least two minutes. */
 const lab = await useLab({ platform: 'main', delays: SHORT_ROLLOUTS });
 const progress = silentProgress();
 
