@@ -159,15 +159,17 @@ export function commonPreflight(faultsOn: FaultsOn): Condition[] {
 const ELECTION_SECONDS = 60;
 
 /**
- * A restarted controller passes its health check before it has taken over the Lease. If it still has not after a
- * minute, that is another fault, and no reason to undo the repair.
+ * A controller passes its health check before it has taken over the Lease, which it can do only while the API server
+ * runs. If it still has not a minute after both started, that is another fault, and no reason to undo the repair.
  */
 function awaitsElection({ code, program }: Finding, master: MasterObservation): boolean {
   return (
     (code === 'SignerDown' || code === 'SchedulerDown') &&
     program !== undefined &&
     isComponent(program) &&
-    secondsSince(mainContainerOf(master, program)?.startedAt, master) < ELECTION_SECONDS
+    ([program, 'kube-apiserver'] as const).some(
+      (name) => secondsSince(mainContainerOf(master, name)?.startedAt, master) < ELECTION_SECONDS,
+    )
   );
 }
 

@@ -8,10 +8,10 @@ import { secondsAfter, unreachableBySsh } from '../../../support/observations.ts
 import { type Break, healthy, missingFile, planned, rejects, swap } from './outages.ts';
 
 const leaderlessFor =
-  (seconds: number): Break =>
+  (seconds: number, restarted: 'kube-scheduler' | 'kube-apiserver'): Break =>
   ({ container, host, observation: { at, functions } }) => {
     host.units.kubelet.startedAt = secondsAfter(at, -seconds);
-    container('kube-scheduler').startedAt = secondsAfter(at, -seconds);
+    container(restarted).startedAt = secondsAfter(at, -seconds);
     knownValue(functions!.scheduler).leaseRenewedAt = secondsAfter(at, -120);
   };
 
@@ -31,10 +31,12 @@ describe('the verification of a repair', () => {
     assert.match(check((on) => on.fail('kubelet', 'something else')).missing.join(), /something else/);
   });
 
-  it('waits for a restarted scheduler to become the leader, but only for a minute', () => {
-    assert.match(check(leaderlessFor(5)).missing.join(), /the scheduler is down/);
-    assert.deepEqual(check(leaderlessFor(90)).missing, []);
-  });
+  for (const restarted of ['kube-scheduler', 'kube-apiserver'] as const) {
+    it(`waits for the scheduler's election after ${restarted} restarts, but only for a minute`, () => {
+      assert.match(check(leaderlessFor(5, restarted)).missing.join(), /the scheduler is down/);
+      assert.deepEqual(check(leaderlessFor(90, restarted)).missing, []);
+    });
+  }
 
   it('names a fault that the repaired one was hiding', () => {
     assert.match(check(swap).remainingFault!, /swap is on/);
