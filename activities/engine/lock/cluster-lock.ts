@@ -18,8 +18,8 @@ export interface ClusterLock {
    * taken over.
    */
   confirm(): Promise<LockReading | undefined>;
-  /** Returns the masters that may still have this holder's lock. */
-  release(): Promise<string[]>;
+  /** Releases it on these masters, by default on all. Returns the masters that may still have this holder's lock. */
+  release(nodes?: string[]): Promise<string[]>;
 }
 
 export interface LockHolder {
@@ -96,11 +96,11 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
     check: () => send(access, holder, 'check', masters()),
     acquire,
     confirm: async () => (Math.abs(Date.now() - renewedAt) < TRUSTED_MS ? undefined : acquire()),
-    async release() {
+    async release(nodes) {
       // A renewal that arrived after the release would take the lock again.
       await pending?.catch(() => {});
       renewedAt = -Infinity;
-      await releaseOn(masters());
+      await releaseOn(nodes ?? masters());
       return masters().filter((node) => locked.has(node));
     },
   };

@@ -98,11 +98,20 @@ async function holdUntilEnd(lock: ClusterLock, run: WorkflowHandle): Promise<voi
     await sleep(POLL_MS, undefined, { ref: false });
     const described = await run.describe().catch(() => undefined);
     if (!described) continue;
-    if (hasEnded(described)) return void (await lock.release());
+    if (hasEnded(described)) return releaseWithRetries(lock);
     seenAt = performance.now();
     if (seenAt - renewedAt < RENEW_MS) continue;
     renewedAt = seenAt;
     // The next activity reports a failure or a conflict.
     lock.acquire().catch(() => {});
+  }
+}
+
+/** A master may be briefly unreachable when a run ends. After about a minute, its lock is stale and can be taken over. */
+async function releaseWithRetries(lock: ClusterLock): Promise<void> {
+  let remaining = await lock.release();
+  for (let delayMs = POLL_MS; remaining.length > 0 && delayMs < STALE_MS; delayMs *= 2) {
+    await sleep(delayMs, undefined, { ref: false });
+    remaining = await lock.release(remaining);
   }
 }

@@ -59,6 +59,8 @@ function inRun(runId: string, status = { name: 'RUNNING' }) {
   return new MockActivityEnvironment(info, { client, logger: new DefaultLogger('ERROR') });
 }
 
+const refuseConnection = () => Promise.reject(new Error('Connection refused'));
+
 type GuardOptions = Parameters<typeof guardChanges>[0];
 
 function guardOf(t: TestContext, options: Pick<GuardOptions, 'state' | 'lock'> & Partial<GuardOptions>) {
@@ -157,6 +159,19 @@ describe('the lock on the masters', () => {
     await inRun('rebooted', status).run(async () =>
       adoptRunLock(access.cluster, () => ({ ...access.transport, run })),
     );
+    assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
+  });
+
+  it('is released although the masters were unreachable when the run ended', async (t) => {
+    const { access, locked } = await twoMasters(t);
+    const run = t.mock.fn(access.transport.run.bind(access.transport));
+    // The first two calls take the lock.
+    for (const call of [2, 3]) run.mock.mockImplementationOnce(refuseConnection, call);
+    await inRun('ended', { name: 'COMPLETED' }).run(lockForRun, {
+      ...access,
+      transport: { ...access.transport, run },
+    });
+    assert.deepEqual(locked(), [true, true]);
     assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
   });
 
