@@ -24,13 +24,15 @@ export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Pr
 }
 
 interface Schedule {
-  /** The delay between the end of one attempt and the start of the next. */
-  everyMs: number | (() => number);
+  /** The delay between the end of one attempt and the start of the next. A function gets the attempts so far. */
+  everyMs: number | ((tries: number) => number);
   /** Checked after each attempt, so there is always at least one, and none is interrupted. */
   timeoutMs?: number;
   maxTries?: number;
   /** Interrupts the delay, which then throws. */
   signal?: AbortSignal | undefined;
+  /** If false, the delay does not keep the process alive. */
+  ref?: boolean;
 }
 
 interface PollOptions<T> extends Schedule {
@@ -42,13 +44,21 @@ interface PollOptions<T> extends Schedule {
 
 /** Repeats `check` until its result is accepted or a limit is reached. Returns the last result in either case. */
 export async function poll<T>(check: () => T | Promise<T>, options: PollOptions<T>): Promise<T> {
-  const { until = Boolean, onWait, everyMs, timeoutMs = Infinity, maxTries = Infinity, signal } = options;
+  const {
+    until = Boolean,
+    onWait,
+    everyMs,
+    timeoutMs = Infinity,
+    maxTries = Infinity,
+    signal,
+    ref,
+  } = options;
   const deadline = performance.now() + timeoutMs;
   for (let tries = 1; ; tries++) {
     const result = await check();
     if (until(result) || tries >= maxTries || performance.now() >= deadline) return result;
     onWait?.(result);
-    await sleep(typeof everyMs === 'number' ? everyMs : everyMs(), signal);
+    await setTimeout(typeof everyMs === 'number' ? everyMs : everyMs(tries), undefined, { signal, ref });
   }
 }
 

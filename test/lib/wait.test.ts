@@ -20,6 +20,15 @@ test('poll returns the last result at a limit, without another delay', async () 
   assert.equal(await poll(counter(), { ...never, timeoutMs: -1, everyMs: 60_000 }), 1);
 });
 
+test('a delay can depend on the number of attempts so far', async (t) => {
+  const everyMs = t.mock.fn((_tries: number) => 0);
+  await poll(() => false, { everyMs, maxTries: 3 });
+  assert.deepEqual(
+    everyMs.mock.calls.map((call) => call.arguments),
+    [[1], [2]],
+  );
+});
+
 test('an abort interrupts a delay', async () => {
   const signal = AbortSignal.abort();
   await assert.rejects(

@@ -93,7 +93,11 @@ export function createClusterLock(access: Access, holder: LockHolder): ClusterLo
   }
 
   return {
-    check: () => send(access, holder, 'check', masters()),
+    async check() {
+      const readings = await send(access, holder, 'check', masters());
+      for (const { node, state } of readings) if (state === 'own') locked.add(node);
+      return readings;
+    },
     acquire,
     confirm: async () => (Math.abs(Date.now() - renewedAt) < TRUSTED_MS ? undefined : acquire()),
     async release(nodes) {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Context, getClient } from '@temporalio/activity';
 import type { WorkflowHandle } from '@temporalio/client';
 import { recoveryWorkflowId } from '../../../domain/run/run.ts';
+import { poll } from '../../../lib/wait.ts';
 import type { ClusterRegistry } from '../../common/cluster-registry.ts';
 import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
@@ -21,6 +22,8 @@ type Access = Pick<ClusterAccess, 'cluster' | 'transport'>;
 type Recovery = { id: string; handle: WorkflowHandle };
 
 const POLL_MS = 1000;
+/** For calls to masters that may be unreachable. The delays do not keep a stopping worker alive. */
+const backoff = { everyMs: (tries: number) => Math.min(POLL_MS * 2 ** (tries - 1), RENEW_MS), ref: false };
 
 /** By Temporal run ID. */
 const locks = new Map<string, ClusterLock>();
@@ -63,12 +66,11 @@ export function adoptRunLock(cluster: ClusterConnection, transportOf: ClusterReg
 
 /** Waits until a master responds or the run has ended, because the masters may have restarted with the worker. */
 async function isOwnLock(lock: ClusterLock, run: WorkflowHandle): Promise<boolean> {
-  for (let delayMs = POLL_MS; ; delayMs = Math.min(2 * delayMs, RENEW_MS)) {
+  const readings = await poll(async () => {
     const isLastTry = hasEnded(await run.describe());
-    const readings = await lock.check().catch(() => undefined);
-    if (readings || isLastTry) return readings?.some(({ state }) => state === 'own') === true;
-    await sleep(delayMs, undefined, { ref: false });
-  }
+    return await lock.check().catch(() => (isLastTry ? [] : undefined));
+  }, backoff);
+  return readings?.some(({ state }) => state === 'own') === true;
 }
 
 function currentRecovery(cluster: string): Recovery | undefined {
@@ -109,9 +111,10 @@ async function holdUntilEnd(lock: ClusterLock, run: WorkflowHandle): Promise<voi
 
 /** A master may be briefly unreachable when a run ends. After about a minute, its lock is stale and can be taken over. */
 async function releaseWithRetries(lock: ClusterLock): Promise<void> {
-  let remaining = await lock.release();
-  for (let delayMs = POLL_MS; remaining.length > 0 && delayMs < STALE_MS; delayMs *= 2) {
-    await sleep(delayMs, undefined, { ref: false });
+  let remaining: string[] | undefined;
+  const release = async () => {
     remaining = await lock.release(remaining);
-  }
+    return remaining.length === 0;
+  };
+  await poll(release, { ...backoff, timeoutMs: STALE_MS });
 }

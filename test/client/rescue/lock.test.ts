@@ -175,6 +175,18 @@ describe('the lock on the masters', () => {
     assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
   });
 
+  it('is released by a restarted worker whose first release fails', async (t) => {
+    const { access, locked } = await twoMasters(t);
+    await createClusterLock(access, { kind: 'worker', id: 'adopted', description: '' }).acquire();
+    const run = t.mock.fn(access.transport.run.bind(access.transport));
+    // The first two calls read the lock.
+    for (const call of [2, 3]) run.mock.mockImplementationOnce(refuseConnection, call);
+    await inRun('adopted', { name: 'COMPLETED' }).run(async () =>
+      adoptRunLock(access.cluster, () => ({ ...access.transport, run })),
+    );
+    assert.ok(await poll(() => !locked().includes(true), { everyMs: 50, maxTries: 1200 }));
+  });
+
   it('counts a damaged lock as held, and leaves no part of its own after a conflict', async (t) => {
     const { access, nodes, locked } = await twoMasters(t);
     nodes[1]!.write(file, '');
