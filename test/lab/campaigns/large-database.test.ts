@@ -22,6 +22,8 @@ await fixture.startWorker();
 
 const post = await etcdClient(lab);
 const megabyte = randomBytes(1_000_000).toString('base64');
+/** A defragmentation holds 10,000 values in memory at a time. With larger ones, three members exhaust the machine. */
+const ballast = randomBytes(50_000).toString('base64');
 
 /** Writes to etcd directly, below a prefix that no API server caches. */
 function put(key: string, value = megabyte) {
@@ -58,7 +60,7 @@ const fileBytes = async (node: string) =>
   Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
 
 async function growTo(bytes: number) {
-  while ((await fileBytes('master-0')) < bytes) await putMany(48, 3, () => put(randomUUID()));
+  while ((await fileBytes('master-0')) < bytes) await putMany(960, 20, () => put(randomUUID(), ballast));
 }
 
 /** Samples the anonymous memory of each process, which leaves out the mapped database, and reports the peak by program. */
