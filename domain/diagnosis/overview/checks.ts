@@ -35,6 +35,8 @@ interface CheckDefinition {
   failsIf?: (master: MasterObservation) => boolean;
   /** The check can pass only if all of these are known. */
   needs: evidence.Needs;
+  /** These rollouts restart the part on one master, so the evidence from the other masters is enough. */
+  restartedBy?: readonly FindingCode[];
 }
 
 /** In dependency order. */
@@ -70,6 +72,7 @@ const definitions = {
     ],
     failsIf: (master) => components.some((component) => faultOf(master, component)),
     needs: evidence.staticPods,
+    restartedBy: ['EtcdRollOut', 'RevisionRollOut'],
   },
   connections: {
     failsWith: ['ConnectionFailing', 'PodLogsUnavailable', 'ApiEndpointDown', 'NodeUnreachable'],
@@ -100,6 +103,7 @@ const definitions = {
     ],
     failsIf: ({ etcd }) => valueOf(etcd)?.healthy === false,
     needs: evidence.etcd,
+    restartedBy: ['EtcdRollOut'],
   },
   'etcd members': {
     appliesTo: seesEtcdMembers,
@@ -186,20 +190,21 @@ interface CheckResult {
 
 function runCheck(
   name: CheckName,
-  { failsWith, failsIf = () => false, needs }: CheckDefinition,
+  definition: CheckDefinition,
   observation: Observation,
   findings: Finding[],
 ): CheckResult {
+  const { failsWith, failsIf = () => false, needs } = definition;
   const own = findings.filter(({ code }) => failsWith.includes(code));
   if (own.some(isFault) || (findings.some(isFault) && observation.masters.some(failsIf)))
     return { check: { name, status: 'fail' } };
-  if (own.some(({ cause, code }) => cause ?? toleratedInUpdate.includes(code)))
-    return { check: { name, status: 'unknown', reason: 'a rollout is in progress' }, isExcused: true };
+  if (own.some(({ cause, code }) => cause ?? toleratedInUpdate.includes(code))) return duringRollout(name);
   const missing = needs(observation).flatMap((reading) =>
     reading?.known ? [] : (reading ?? unknown('no data', '')),
   );
   const [first] = missing;
   if (!first) return { check: { name, status: 'pass' } };
+  if (passesOutsideRollout(definition, observation, findings)) return duringRollout(name);
   const isForbidden = missing.every(({ cause }) => cause === 'ApiForbidden');
   const isNotGathered = observation.origin && !('isInsufficient' in first);
   const why = isForbidden ? 'no permission' : first.why;
@@ -209,6 +214,20 @@ function runCheck(
     isExcused: isForbidden,
     isEssential: essential.has(name) || missing.some((one) => 'isEssential' in one),
   };
+}
+
+function duringRollout(name: CheckName): CheckResult {
+  return { check: { name, status: 'unknown', reason: 'a rollout is in progress' }, isExcused: true };
+}
+
+function passesOutsideRollout(
+  { needs, restartedBy = [] }: CheckDefinition,
+  observation: Observation,
+  findings: Finding[],
+): boolean {
+  const restarting = findings.filter(({ code }) => restartedBy.includes(code)).map(({ node }) => node);
+  const masters = observation.masters.filter(({ name }) => !restarting.includes(name));
+  return needs({ ...observation, masters }).every((reading) => reading?.known);
 }
 
 /** The cluster cannot be reported as healthy while one of these checks is unknown. */

@@ -74,6 +74,42 @@ test('a check neither passes nor fails while a rollout restarts its component', 
   assert.deepEqual([verdict, checks], ['healthy', ['static pods: a rollout is in progress']]);
 });
 
+/** The member stopped after its health was read, so it is not a finding yet. */
+function stopMember(observation: Observation, node: string): void {
+  masterOf(observation, node).member!.read = unknown('connection refused', 'ssh');
+}
+
+function makeUnready(observation: Observation, node: string): void {
+  const { mirrorPods } = masterOf(observation, node);
+  const pod = knownValue(mirrorPods).find(({ name }) => name === `kube-apiserver-${node}`)!;
+  Object.assign(pod, { ready: false, statusTime: observation.at });
+}
+
+for (const [kind, change, node, expected] of [
+  ['etcd', stopMember, 'master-1', 'healthy'],
+  ['etcd', stopMember, 'master-2', 'inconclusive'],
+  ['kubeapiserver', stopMember, 'master-1', 'inconclusive'],
+  ['kubeapiserver', makeUnready, 'master-1', 'healthy'],
+  ['kubeapiserver', makeUnready, 'master-2', 'inconclusive'],
+] as const)
+  test(`during a rollout of ${kind} on master-1, ${change.name} on ${node} is ${expected}`, () => {
+    const { verdict, checks } = evaluate((observation) => {
+      rollOutRevision(observation, kind);
+      change(observation, node);
+    });
+    assert.deepEqual([verdict, checks.length], [expected, 1]);
+  });
+
+test('a rollout does not excuse the only master', () => {
+  const observation = forDiagnosis(healthyObservation());
+  rollOutRevision(observation, 'etcd');
+  stopMember(observation, 'master-1');
+  const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
+  const single = { ...observation, masters: [masterOf(observation, 'master-1')] };
+  const etcd = verdictOf(single, findings).checks?.find(({ name }) => name === 'etcd');
+  assert.equal(etcd?.reason, 'connection refused');
+});
+
 function timeOut(observation: Observation): void {
   const late = unknown('too late', 'ssh', undefined, { reason: 'TimedOut' });
   Object.assign(masterOf(observation, 'master-2'), {

@@ -24,25 +24,30 @@ test('for ten minutes, a rollout and a cordoned worker node cause no warning and
   const recoveries = () => workflow.count(`WorkflowId="${recoveryWorkflowId(lab.name)}"`);
   const { count: before } = await recoveries();
   let checks = 0;
+  const inconclusive: unknown[] = [];
   try {
     for (const name of ORDINARY) await faultNamed(name).break(lab, NODE, options);
     for (const end = Date.now() + FOR_MS; Date.now() < end; await sleep(EVERY_MS)) {
-      const { findings, healthy, recovery, notProposed } = await workflow.execute<typeof HealthCheck>(
-        'HealthCheck',
-        {
-          workflowId: `calm-${Date.now()}`,
-          taskQueue: runbookQueue,
-          args: [{ cluster: lab.name, propose: true }],
-        },
-      );
+      const result = await workflow.execute<typeof HealthCheck>('HealthCheck', {
+        workflowId: `calm-${Date.now()}`,
+        taskQueue: runbookQueue,
+        args: [{ cluster: lab.name, propose: true }],
+      });
+      const { findings, healthy, recovery, notProposed } = result;
       const alarms = findings.filter(({ severity }) => severity !== 'info');
       assert.deepEqual(alarms, [], `health check ${checks}`);
-      assert.deepEqual([healthy, recovery, notProposed], [true, undefined, undefined]);
+      assert.deepEqual([recovery, notProposed], [undefined, undefined]);
+      if (!healthy) inconclusive.push(result.checks?.filter(({ status }) => status !== 'pass'));
       for (const { code } of findings) noted.add(code);
       checks += 1;
     }
     assert.equal((await recoveries()).count, before, 'no recovery was started');
-    t.diagnostic(`${checks} health checks; notes: ${[...noted].join(', ') || 'none'}`);
+    // A check that coincides with the moment when a member stops may not see the rollout yet.
+    assert.ok(inconclusive.length <= lab.masters.length, JSON.stringify(inconclusive));
+    assert.ok(noted.has('EtcdRollOut'));
+    t.diagnostic(
+      `${checks} health checks, ${inconclusive.length} inconclusive; notes: ${[...noted].join(', ')}`,
+    );
   } finally {
     for (const name of ORDINARY) await faultNamed(name).healByForce(lab, NODE, options);
   }
