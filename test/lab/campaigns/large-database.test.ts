@@ -22,7 +22,7 @@ await fixture.startWorker();
 
 const post = await etcdClient(lab);
 const megabyte = randomBytes(1_000_000).toString('base64');
-/** A defragmentation holds 10,000 values in memory at a time. With larger ones, three members exhaust the machine. */
+/** If the whole database consists of 1 MB values, the three members together can exhaust 24 GiB of memory. */
 const ballast = randomBytes(50_000).toString('base64');
 
 /** Writes to etcd directly, below a prefix that no API server caches. */
