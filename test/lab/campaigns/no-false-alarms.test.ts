@@ -42,8 +42,8 @@ test('for ten minutes, a rollout and a cordoned worker node cause no warning and
       checks += 1;
     }
     assert.equal((await recoveries()).count, before, 'no recovery was started');
-    // A check that coincides with the moment when a member stops may not see the rollout yet.
-    assert.ok(inconclusive.length <= lab.masters.length, JSON.stringify(inconclusive));
+    // A check may miss the rollout if it coincides with the moment when a member stops or returns.
+    assert.ok(inconclusive.length <= 2 * lab.masters.length, JSON.stringify(inconclusive));
     assert.ok(noted.has('EtcdRollOut'));
     t.diagnostic(
       `${checks} health checks, ${inconclusive.length} inconclusive; notes: ${[...noted].join(', ')}`,
