@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFoundations } from '../../../lab/base/foundations.ts';
@@ -18,8 +18,11 @@ const COMMANDS = [
   { command: 'mkfs.ext4', package: 'e2fsprogs', why: 'for its disks' },
 ];
 
+/** Some virtual hosts have /dev/kvm without the processor's support, and Debian's kernel cannot boot with it. */
+const hasKvm = existsSync('/dev/kvm') && /\b(vmx|svm)\b/.test(readFileSync('/proc/cpuinfo', 'utf8'));
+
 /** Emulation is ten to twenty times slower than KVM. */
-export const isEmulated = !existsSync('/dev/kvm');
+export const isEmulated = !hasKvm;
 
 /**
  * Go programs wake up thousands of times a second, and an emulator is slowest at switching between them. Without this,
