@@ -20,7 +20,8 @@ export const scriptedRefusals = {
   RunbookNotApplicable: {
     nextStep: 'This runbook needs one of its `platforms`, and SSH access to the masters.',
   },
-  NoNodeSelected: { nextStep: 'No action needed.' },
+  // One observation can miss a fault, such as that of a program which has just restarted and has not exited again yet.
+  NoNodeSelected: { nextStep: 'No action needed.', reobserve: 'was-shown' },
   PreflightCheckFailed: {
     nextStep: 'Fix what the check reports, then try again.',
     reobserve: 'was-shown',

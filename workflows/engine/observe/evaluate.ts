@@ -6,7 +6,7 @@ import type { TerminationWatchInput } from '../../messages.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
-import { patchedBefore050 } from '../../temporal/patches.ts';
+import { isSince050, patchedBefore050 } from '../../temporal/patches.ts';
 import type { Pace, Planner } from '../definition.ts';
 import {
   type AskOrEnd,
@@ -108,6 +108,8 @@ function mayBeTransient(
 ): boolean {
   const { reobserve } = runbook.refusals[reason] ?? {};
   if (transientRefusals >= 2 || reobserve === undefined) return false;
+  // Earlier releases ended a run as soon as one observation showed no fault.
+  if (reason === runbook.healthyRefusal && !isSince050()) return false;
   if (run.state.gate !== undefined || reobserve === 'always') return true;
   return reobserve === 'was-seen' && hasSeenFault;
 }

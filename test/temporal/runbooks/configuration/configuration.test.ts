@@ -5,14 +5,14 @@ import { abort, approve } from '../../support/approvals/commands.ts';
 import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
 import { incidents } from '../../support/incidents.ts';
 import { recordHistory } from '../../support/record-history.ts';
-import { untilBlocked, untilFinished } from '../../support/recoveries.ts';
+import { untilApprovalRequest, untilBlocked, untilFinished } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
 const withSwap = incidents['ConfigurationRepair']!['swap']!.cluster;
 const withEdit = incidents['ConfigurationRollback']!['edited file']!.cluster;
 
 describe('repairs of a configuration', { concurrency: 4, timeout: 300_000 }, () => {
-  const recoveries = serveClusters(['swap', 'useless', 'unobserved', 'hidden']);
+  const recoveries = serveClusters(['swap', 'useless', 'unobserved', 'hidden', 'restarting', 'gone']);
 
   it('are proposed by the health check while the API is down', async () => {
     const cluster = Object.assign(withSwap('swap'), { apiReachable: false });
@@ -24,6 +24,32 @@ describe('repairs of a configuration', { concurrency: 4, timeout: 300_000 }, () 
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.deepEqual(codesOf(await checkHealth(recoveries, 'swap')), []);
     await recordHistory(recovery, 'configuration-repaired');
+  });
+
+  it('keep their approval if the recheck sees the kubelet between a start and its exit', async () => {
+    const cluster = withSwap('restarting');
+    const node = Object.values(cluster.nodes).find((one) => one.misconfigured)!;
+    const { misconfigured } = node;
+    const simulator = recoveries.host(cluster);
+    simulator.before('observeControlPlane', 2, () => delete node.misconfigured);
+    simulator.before('observeControlPlane', 3, () => (node.misconfigured = misconfigured));
+    const recovery = await recoveries.start(cluster, {}, 'ConfigurationRepair');
+    await approve(recovery);
+    const { outcome } = await untilFinished(recovery);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+  });
+
+  it('end as resolved if the fault stays away', async () => {
+    const { cluster } = recoveries.host(withSwap('gone'));
+    const recovery = await recoveries.start(cluster, {}, 'ConfigurationRepair');
+    await untilApprovalRequest(recovery);
+    for (const node of Object.values(cluster.nodes)) {
+      delete node.misconfigured;
+      node.kubeletActive = true;
+    }
+    await approve(recovery);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'resolved');
+    assert.deepEqual(cluster.effects, []);
   });
 
   it('undo a rollback that does not help, but not on a master where it did', async () => {
