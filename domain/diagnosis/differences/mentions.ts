@@ -41,7 +41,12 @@ export function errorsOn(
     ),
     valueOf(master.node)?.readyMessage,
   ];
-  return { own: (program) => own.get(program)!.join('\n'), all: all.join('\n') };
+  return { own: (program) => textOf(own.get(program)!), all: textOf(all) };
+}
+
+/** When the kubelet cannot update a pod's status, it quotes that status, with all of the pod's images and volumes. */
+function textOf(errors: (string | undefined)[]): string {
+  return errors.filter((error) => !error?.includes('failed to patch status')).join('\n');
 }
 
 function valuesIn(misconfiguration: Finding['misconfiguration']): string[] {

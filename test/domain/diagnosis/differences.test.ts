@@ -205,6 +205,17 @@ it('an error that the runtime logged only at its start points to the setting', (
   assert.deepEqual([blamed, isCertain], ['config_path', true]);
 });
 
+it("the kubelet's quotation of a pod's status confirms no volume", () => {
+  const volume = difference('volume', { found: ['- mountPath: /etc/tuning.yaml'] });
+  const isCertainAfter = (error: string) =>
+    causeOf((on) => {
+      on.exit(api, 'boom');
+      on.log('kubelet', `${error} {"volumeMounts":[{"mountPath":"/etc/tuning.yaml"}]}`);
+    }, volume).isCertain;
+  assert.equal(isCertainAfter('Failed to mount'), true);
+  assert.equal(isCertainAfter('Failed to update status for pod err="failed to patch status'), false);
+});
+
 const corrupt: Break = (on) => {
   etcdExits(on);
   on.isCorrupt = true;
