@@ -74,6 +74,20 @@ describe('restoring files', { concurrency: 4 }, () => {
     await assert.rejects(restore(), /aborted/);
   });
 
+  for (const [name, rejectedBy, pod, restarts] of [
+    ['again if it still rejects a static pod', '*', 'kube-system/etcd-master-1', 2],
+    ['once if only its predecessor rejected one', '*=invocation-0', 'kube-system/etcd-master-1', 1],
+    ['once if it rejects another pod', '*', 'default/web-5d8f', 1],
+  ] as const)
+    it(`restarts the kubelet ${name}`, async (t) => {
+      const { node, restore } = nodeWith(t, 'bad');
+      const line = `"Pod admission denied" podUID="68278fb9" pod="${pod}" reason="UnexpectedAdmissionError"`;
+      node.write('bin/journalctl', `#!/bin/sh\ncase $* in ${rejectedBy}) echo '${line}' ;; esac\n`);
+      chmodSync(join(node.root, 'bin/journalctl'), 0o755);
+      await restore();
+      assert.equal(node.calls().filter((call) => call === 'systemctl restart kubelet').length, restarts);
+    });
+
   it('changes no file if one was edited, is a link, or has a damaged copy', async (t) => {
     const { node, restore } = nodeWith(t, 'bad');
     symlinkSync('settings', join(node.root, 'etc/link'));

@@ -61,9 +61,37 @@ restart::require_safe_runtime() {
     fi
 }
 
+# Succeeds if the current kubelet process has rejected a static pod, which it does when it starts.
+restart::has_rejected_pod() {
+    local log
+    systemd::probe kubelet
+    [ -n "${UNIT_STATE[InvocationID]:-}" ] || return 1
+    log=$(timeout 5 journalctl -q -o cat "_SYSTEMD_INVOCATION_ID=${UNIT_STATE[InvocationID]}" 2>/dev/null | head -n 2000) || :
+    grep -qE "(Failed to admit pod|Pod admission denied).* pod=\"[^\"]*-$ACTUAL_NODE_NAME\"" <<<"$log"
+}
+
+# A new kubelet admits pods by the capacity that its predecessor wrote to the Node, and corrects the Node only
+# afterwards. It never retries a static pod that it has rejected, and may even reject one that was running.
+restart::if_pod_is_rejected() {
+    local tries
+    for ((tries = 0; tries < 10; tries++)); do
+        sleep 1
+        if restart::has_rejected_pod; then
+            # This gives the kubelet time to correct the Node.
+            sleep 2
+            restart::unit kubelet
+            return
+        fi
+    done
+}
+
 # Restarts these programs, and always the kubelet.
 # Arguments: kubelet|runtime|COMPONENT...
 restart::programs() {
+    local lacked_capacity=no
+    if restart::has_rejected_pod; then
+        lacked_capacity=yes
+    fi
     if [[ $* == *runtime* ]]; then
         restart::unit "$(node::runtime_unit || platform::guess_runtime_unit)"
     fi
@@ -73,4 +101,7 @@ restart::programs() {
     *kube-*) restart::pods "$@" ;;
     *) restart::unit kubelet ;;
     esac
+    if [ "$lacked_capacity" = yes ]; then
+        restart::if_pod_is_rejected
+    fi
 }
