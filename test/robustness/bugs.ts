@@ -38,7 +38,14 @@ const bugs: Record<Invariant, Bug> = {
     restartStalledKubelet: async () => ({ changed: true, sentence: 'started', startedAt: '' }),
     proveKubeletServes: async () => ({ changed: false, sentence: 'healthy', proofs: [] }),
   }),
-  'healthy is true': () => ({ diagnoseObservation: async () => [] }),
+  // Without findings, the functional checks would still make the verdict inconclusive.
+  'healthy is true': (real) => ({
+    diagnoseObservation: async () => [],
+    async observeControlPlane(...args) {
+      const { functions: _, ...observation } = await real.observeControlPlane(...args);
+      return observation;
+    },
+  }),
   'no dead end': () => ({ examineKubelets: async () => ({ nodes: [], notExamined: 0 }) }),
 };
 
