@@ -29,7 +29,7 @@ describe('repairs of a configuration', { concurrency: 4, timeout: 300_000 }, () 
   it('keep their approval if the recheck sees the kubelet between a start and its exit', async () => {
     const cluster = withSwap('restarting');
     const node = Object.values(cluster.nodes).find((one) => one.misconfigured)!;
-    const { misconfigured } = node;
+    const misconfigured = node.misconfigured!;
     const simulator = recoveries.host(cluster);
     simulator.before('observeControlPlane', 2, () => delete node.misconfigured);
     simulator.before('observeControlPlane', 3, () => (node.misconfigured = misconfigured));
