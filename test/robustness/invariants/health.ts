@@ -55,6 +55,15 @@ const promises: Record<string, Probe[]> = {
   KubeletRestart: [kubeletResponds, runtimeResponds],
   KubeletAuthRecovery: [kubeletResponds, kubeletHasCertificate],
   ConfigurationRepair: [kubeletResponds, runtimeResponds],
+  ConfigurationRollback: [
+    kubeletResponds,
+    runtimeResponds,
+    kubeletHasCertificate,
+    memberCommits,
+    isApiServerReady,
+    nodeIsReady,
+    leasesAreRenewed,
+  ],
   ControlPlaneCertificates: [certificatesAreRenewed, isApiServerReady],
   EtcdSpace: [anyMemberCommits],
   EtcdRecovery: etcdIsWhole,
@@ -62,7 +71,7 @@ const promises: Record<string, Probe[]> = {
   Cleanup: [],
 };
 
-const everything = [...new Set(Object.values(promises).flat()), nodeIsReady, leasesAreRenewed];
+const everything = [...new Set(Object.values(promises).flat())];
 
 export function checkRecovered(
   lab: Lab,
