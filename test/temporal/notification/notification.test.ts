@@ -56,6 +56,25 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
     notifiers[name] = { kind, file, ...(kind === 'pagerduty' && { address: receiver.address }) };
     receivers[name] = receiver;
   };
+  /** Adds a target that refuses every notification until its outage ends. */
+  const addWithOutage = async (name: string) => {
+    let isDown = true;
+    await add(name, (response) => response.writeHead(isDown ? 503 : 200).end());
+    const got = receivers[name]?.got ?? [];
+    return {
+      /** Returns the workflow that keeps retrying the first notification. */
+      async firstRefused() {
+        await until(() => got.length > 0);
+        return recoveries.temporal.client.workflow.getHandle(String(got[0]?.body['id']));
+      },
+      /** Ends the outage, and waits until the target has accepted this event. */
+      async endAndReceive(event: string) {
+        const refused = got.length;
+        isDown = false;
+        await until(() => got.slice(refused).some(({ body }) => body['event'] === event));
+      },
+    };
+  };
   before(async () => {
     await add('ops', respondWith(200));
     await add('down', respondWith(503));
@@ -127,22 +146,13 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
   });
 
   it('get no delayed approval request after the run has ended', async () => {
-    let isDown = true;
-    await add('late', (response) => response.writeHead(isDown ? 503 : 200).end());
-    const simulator = recoveries.host(brokenCluster('unwatched', { notify: ['late'] }));
-    const recovery = await recoveries.start(simulator.cluster);
-    const got = receivers['late']?.got ?? [];
-    await until(() => got.length > 0);
+    const outage = await addWithOutage('late');
+    const { cluster } = recoveries.host(brokenCluster('unwatched', { notify: ['late'] }));
+    const recovery = await recoveries.start(cluster);
+    const request = await outage.firstRefused();
     await abort(recovery);
-    await untilState(recovery, ({ phase }) => phase === 'closed');
-    await recovery.result();
-    const tried = got.length;
-    isDown = false;
-    await until(() => got.slice(tried).some(({ body }) => body['event'] === 'ended'));
-    const { client } = recoveries.temporal;
-    const query = `WorkflowId STARTS_WITH 'notification/unwatched/' AND ExecutionStatus = 'Completed'`;
-    await until(async () => (await client.workflow.count(query)).count === 2);
-    assert.ok(got.slice(tried).every(({ body }) => body['event'] === 'ended'));
+    assert.deepEqual(await request.result(), [{ name: 'late', kind: 'json', state: 'not-needed' }]);
+    await outage.endAndReceive('ended');
   });
 
   it('are notified that a recovery is paused, but only after a delay', async () => {
@@ -182,22 +192,15 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
   });
 
   it('get no delayed approval request after the plan was approved', async () => {
-    let isDown = true;
-    await add('back', (response) => response.writeHead(isDown ? 503 : 200).end());
+    const outage = await addWithOutage('back');
     const simulator = recoveries.host(brokenCluster('passed', { notify: ['back'] }));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
-    const got = receivers['back']?.got ?? [];
-    await until(() => got.length > 0);
+    const request = await outage.firstRefused();
     await approve(recovery);
+    assert.deepEqual(await request.result(), [{ name: 'back', kind: 'json', state: 'not-needed' }]);
     await untilBlocked(recovery);
-    const tried = got.length;
-    isDown = false;
-    const { client } = recoveries.temporal;
-    const query = `WorkflowId STARTS_WITH 'notification/passed/' AND ExecutionStatus = 'Completed'`;
-    await until(async () => (await client.workflow.count(query)).count === 3);
-    const late = got.slice(tried).map(({ body }) => body['event']);
-    assert.deepEqual(new Set(late), new Set(['decision-needed']));
+    await outage.endAndReceive('decision-needed');
   });
 
   it('have no alert left open by a trigger that was still in flight when the fault cleared', async () => {
