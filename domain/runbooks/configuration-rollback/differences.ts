@@ -50,6 +50,16 @@ export function revertChanges(blame: Blame): Change[] {
 const olderDataWarning =
   'if someone replaced the data of the stopped etcd with an older copy, starting it can lose writes';
 
+/** A restarted kubelet first admits pods by the old capacity in the Node. `restart.sh` then restarts it again. */
+const capacityWarning =
+  'while the Node still shows too little capacity, the kubelet may briefly stop a working control plane pod, including etcd';
+
+function limitsCapacity({ setting = '' }: Difference): boolean {
+  return /^(--)?(max-?pods|pods-?per-?core|(kube|system)-?reserved|reserved-?(system)?cpus)(\.|$)/i.test(
+    setting,
+  );
+}
+
 export function summaryOfReverts(
   blames: Blame[],
   nodes: string[],
@@ -62,6 +72,7 @@ export function summaryOfReverts(
     ...blamed.flatMap(({ consequence }) => (consequence ? `you chose this although ${consequence}` : [])),
     ...blamed.flatMap(({ correction, setting }) => (setting && correction !== onlyThis ? correction! : [])),
     ...(blamed.some(isMissingEtcdManifest) ? [olderDataWarning] : []),
+    ...(blamed.some(limitsCapacity) ? [capacityWarning] : []),
   ].map((note) => asSentence(note));
   return {
     plan: `Correct ${files} on ${listOf(nodes)}. If that does not help, put the current files back.`,

@@ -260,6 +260,17 @@ describe('the plan', () => {
     assert.match(JSON.stringify(decide(undefined, etcdExits, manifest)), /older copy/);
     assert.doesNotMatch(JSON.stringify(decide(undefined, fault, ...items)), /older copy/);
   });
+
+  it("warns that etcd may stop only if it corrects the kubelet's capacity", () => {
+    const rejected: Break = (on) => on.exit('kube-scheduler', 'rejected', { code: 255, reason: 'Unknown' });
+    const warns = (setting: string) => {
+      const decision = decide(undefined, rejected, difference('0000000e', { readBy: ['kubelet'], setting }));
+      assert.ok('plan' in decision);
+      return decision.plan.pins.summary.impact.includes('including etcd');
+    };
+    const capacity = ['maxPods', '--max-pods', 'podsPerCore', 'kubeReserved.cpu', '--system-reserved'];
+    assert.deepEqual([...capacity, 'staticPodPath', 'kubeReservedCgroup'].filter(warns), capacity);
+  });
 });
 
 const kubeletExits: Break = (on) => {
