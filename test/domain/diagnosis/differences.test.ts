@@ -20,6 +20,8 @@ const apiExits =
   (on) =>
     on.exit(api, error);
 const etcdExits: Break = (on) => on.exit('etcd', 'something new');
+const notStarted: Break = (on) =>
+  on.exit('kube-scheduler', 'before the reboot', { code: 255, reason: 'Unknown' });
 const reset: Break = (on) => {
   on.stop('kubelet', 'disabled');
   Object.assign(on.config, { manifests: [], hasState: false });
@@ -100,7 +102,7 @@ describe('the cause is', () => {
     ],
     [
       "the kubelet's setting if it does not start one pod",
-      (on) => on.exit('kube-scheduler', 'before the reboot', { code: 255, reason: 'Unknown' }),
+      notStarted,
       [difference('max-pods', { readBy: ['kubelet'] })],
       'max-pods',
       false,
@@ -262,14 +264,14 @@ describe('the plan', () => {
   });
 
   it("warns that etcd may stop only if it corrects the kubelet's capacity", () => {
-    const rejected: Break = (on) => on.exit('kube-scheduler', 'rejected', { code: 255, reason: 'Unknown' });
-    const warns = (setting: string) => {
-      const decision = decide(undefined, rejected, difference('0000000e', { readBy: ['kubelet'], setting }));
-      assert.ok('plan' in decision);
-      return decision.plan.pins.summary.impact.includes('including etcd');
-    };
     const capacity = ['maxPods', '--max-pods', 'podsPerCore', 'kubeReserved.cpu', '--system-reserved'];
-    assert.deepEqual([...capacity, 'staticPodPath', 'kubeReservedCgroup'].filter(warns), capacity);
+    for (const setting of [...capacity, 'staticPodPath', 'kubeReservedCgroup']) {
+      const edit = difference('0000000e', { readBy: ['kubelet'], setting });
+      const decision = decide(undefined, notStarted, edit);
+      assert.ok('plan' in decision);
+      const { impact } = decision.plan.pins.summary;
+      assert.equal(impact.includes('including etcd'), capacity.includes(setting), setting);
+    }
   });
 });
 
