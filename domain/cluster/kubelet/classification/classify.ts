@@ -71,7 +71,8 @@ function earliestOwnRenewal(observed: ObservedKubelet): string | undefined {
   const { unit, identity } = observed.kubelet;
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
   if (clientFileFault(observed) === undefined && foreignSubject(observed) === undefined) return undefined;
-  if (unit.startedAt === undefined || identity.accepted !== 'rejected') return unit.startedAt;
+  const isFailing = identity.accepted === 'rejected' || unit.subState === 'auto-restart';
+  if (unit.startedAt === undefined || !isFailing) return unit.startedAt;
   // systemd omits the fraction of a second, in which the previous process may still have renewed the Lease.
   return new Date(Date.parse(unit.startedAt) + 1000).toISOString();
 }
