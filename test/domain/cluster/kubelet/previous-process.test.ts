@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
+import {
+  healthyObservation,
+  kubeletOf,
+  masterOf,
+  observedAt,
+  secondsAfter,
+} from '../../../support/observations.ts';
+
+test('a Lease renewed by the previous kubelet process does not show that this process is authenticated', () => {
+  const observation = healthyObservation();
+  const kubelet = kubeletOf(observation, 'master-1');
+  kubelet.clientCertificate = { state: 'missing' };
+  kubelet.clientFiles = [];
+  kubelet.bootstrap.accepted = 'rejected';
+  kubelet.unit.startedAt = secondsAfter(observedAt, -2);
+  assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'bootstrapRejected');
+});
+
+test('a renewal within the second of the start does not show that a rejected kubelet is authenticated', () => {
+  const observation = healthyObservation();
+  const kubelet = kubeletOf(observation, 'master-1');
+  const { node } = masterOf(observation, 'master-1');
+  assert.ok(node.known);
+  kubelet.identity = { accepted: 'rejected', detail: 'Unauthorized' };
+  kubelet.unit.startedAt = secondsAfter(observedAt, -10);
+  const standings = [-9.5, -9].map((seconds) => {
+    node.value.leaseRenewedAt = secondsAfter(observedAt, seconds);
+    return classify(masterOf(observation, 'master-1'), observation).standing;
+  });
+  assert.deepEqual(standings, ['lost', 'latent']);
+});
+
+test('a renewal within the second of the start does not show that a crash-looping kubelet works', () => {
+  const observation = healthyObservation();
+  const kubelet = kubeletOf(observation, 'master-1');
+  const { node } = masterOf(observation, 'master-1');
+  assert.ok(node.known);
+  kubelet.clientCertificate = { state: 'missing' };
+  kubelet.clientFiles = [];
+  kubelet.bootstrap.accepted = 'rejected';
+  kubelet.identity = { accepted: 'unknown', detail: 'no client certificate' };
+  const startedAt = secondsAfter(observedAt, -3);
+  Object.assign(kubelet.unit, { activeState: 'activating', subState: 'auto-restart', startedAt });
+  node.value.leaseRenewedAt = secondsAfter(observedAt, -2.97);
+  const found = classify(masterOf(observation, 'master-1'), observation);
+  assert.deepEqual([found.standing, found.class], ['lost', 'bootstrapRejected']);
+});
