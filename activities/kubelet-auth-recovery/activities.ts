@@ -1,13 +1,9 @@
 import type { ActivityResult, Conclusion, NodeRef, RunRef } from '../../domain/run/activities.ts';
 import type { FileWithHash } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import type { NextCredential } from '../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
-import {
-  type ApproveCsrInput,
-  approveKubeletCsr,
-  noteWaitingRequest,
-  recordCsrs,
-} from '../cluster/kubelet/approve-csr.ts';
+import { type ApproveCsrInput, approveKubeletCsr } from '../cluster/kubelet/approve-csr.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from '../cluster/kubelet/back-up.ts';
+import { noteWaitingRequest, recordCsrs } from '../cluster/kubelet/read-csrs.ts';
 import { restartKubelet } from '../cluster/kubelet/restart.ts';
 import { runScript } from '../cluster/kubelet/run-script.ts';
 import { bindTo, type ClusterRegistry } from '../common/cluster-registry.ts';

@@ -24,11 +24,10 @@ export function restartOnce(plan: KubeletPlan) {
     /** The UIDs of the CSRs that existed before the running kubelet started. None of them is approved. */
     earlierCsrs: [] as string[],
 
-    async recordCsrs({ activities }: StepContext): Promise<void> {
-      ({ uids: currentCsrs } = await activities.recordCsrs(
-        { cluster, node },
-        { note: 'record existing CSRs' },
-      ));
+    async recordCsrs({ activities }: StepContext): Promise<{ waited?: boolean }> {
+      const recorded = await activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
+      currentCsrs = recorded.uids;
+      return recorded;
     },
 
     run(step: StepContext) {

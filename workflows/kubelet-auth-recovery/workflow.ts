@@ -149,7 +149,9 @@ export function recoverKubelet(plan: KubeletPlan): Procedure<KubeletStepId> {
       recheck: (step) =>
         step.recheckAfterPause(async () => {
           await recheckOtherMasters(step, plan, 'restart');
-          await restart.recordCsrs(step);
+          const { waited } = await restart.recordCsrs(step);
+          // Another master may have failed during the wait for a kubelet that systemd was starting.
+          if (waited) await recheckOtherMasters(step, plan, 'restart');
         }),
       async run(step) {
         const result = await restart.run(step);

@@ -1,6 +1,5 @@
-import { matchCsr, mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
-import { kubeletStartOnApiClock } from '../../../domain/cluster/kubelet/kubelet-csrs.ts';
-import { type CsrPredicate, nodeCommonName } from '../../../domain/cluster/kubelet/names.ts';
+import { matchCsr } from '../../../domain/cluster/kubelet/csr.ts';
+import type { CsrPredicate } from '../../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
 import type { ActivityResult, NodeRef } from '../../../domain/run/activities.ts';
 import { certificateFault } from '../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
@@ -11,10 +10,10 @@ import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.t
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { Condition, CsrObject } from '../../connections/objects/objects.ts';
-import { listClientCsrs, readCsr } from '../../connections/objects/reads.ts';
+import { readCsr } from '../../connections/objects/reads.ts';
 import { putApproval } from '../../connections/objects/writes.ts';
-import { conditionOf, parseCsr, parseCsrs } from '../control-plane/parse/objects.ts';
-import { observeNode } from './observe-kubelet.ts';
+import { conditionOf, parseCsr } from '../control-plane/parse/objects.ts';
+import { kubeletIfReadable, listParsedClientCsrs } from './read-csrs.ts';
 
 /** The approved criteria for a CSR that does not exist yet. */
 export interface ApproveCsrInput extends NodeRef, CsrPredicate {
@@ -23,7 +22,6 @@ export interface ApproveCsrInput extends NodeRef, CsrPredicate {
 }
 
 const POLL_MS = 300;
-const NODE_TIMEOUT_MS = 15_000;
 const WAIT_FOR_CSR_MS = 30_000;
 const WAIT_FOR_CERTIFICATE_MS = 20_000;
 /**
@@ -70,17 +68,10 @@ export async function approveKubeletCsr(
  * The CSR may have been approved manually while the step was blocked. The kubelet then creates no new CSR, so waiting
  * for one would never finish. If the node cannot be checked, continue: the CSR is in the API.
  */
-async function hasOwnCertificate(
-  { transport, signal }: ClusterAccess,
-  { node }: ApproveCsrInput,
-): Promise<boolean> {
-  try {
-    const { kubelet } = await observeNode(transport, node, { signal, timeoutMs: NODE_TIMEOUT_MS });
-    return certificateFault(kubelet.clientCertificate, node, kubelet.nodeTime) === undefined;
-  } catch {
-    signal.throwIfAborted();
-    return false;
-  }
+async function hasOwnCertificate(access: ClusterAccess, { node }: ApproveCsrInput): Promise<boolean> {
+  const kubelet = await kubeletIfReadable(access, node);
+  if (!kubelet) return false;
+  return certificateFault(kubelet.clientCertificate, node, kubelet.nodeTime) === undefined;
 }
 
 /** Returns the only matching CSR. If it is pending, it must still be the only match after `settleMs`. */
@@ -192,55 +183,4 @@ export async function waitUntilIssued(
 export function notIssued(name: string): Error {
   const message = `CSR ${name} is approved but not signed: check that the controller manager is running`;
   return failure('CsrNotIssued', message);
-}
-
-async function listParsedClientCsrs(api: Kubernetes): Promise<ClientCsr[]> {
-  return parseCsrs(await listClientCsrs(api));
-}
-
-/** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one after the restart. */
-export async function recordCsrs(
-  access: ClusterAccess,
-  { node }: NodeRef,
-): Promise<{ uids: string[]; at: string }> {
-  const requests = await withApi(access, listParsedClientCsrs);
-  const own = requests.filter(({ commonName }) => commonName === nodeCommonName(node));
-  return { uids: own.map(({ uid }) => uid), at: new Date().toISOString() };
-}
-
-/**
- * The kubelet holds the key only for its newest CSR, so CSRs from before it started are useless. If there are two later
- * ones, the newest cannot be determined.
- */
-export async function noteWaitingRequest(
-  access: ClusterAccess,
-  { node, csr }: NodeRef & { csr: CsrPredicate },
-): Promise<{ before: string[]; startedAt: string }> {
-  return await withApi(access, async (api) => {
-    const requestedAt = Date.now();
-    const [{ kubelet }, requests] = await Promise.all([
-      observeNode(access.transport, node, { signal: access.signal }),
-      listParsedClientCsrs(api),
-    ]);
-    const { startedAt } = kubelet.unit;
-    if (startedAt === undefined) throw failure('PreconditionFailed', `the kubelet on ${node} is not running`);
-    const own = requests.filter((request) => request.commonName === csr.commonName);
-    const since = kubeletStartOnApiClock(kubelet, requestedAt + api.clockOffsetMs());
-    const waiting = own.filter(
-      (request) =>
-        Date.parse(request.createdAt) >= since &&
-        request.state !== 'Denied' &&
-        mismatchesOf(request, csr).length === 0,
-    );
-    const [newest, ...more] = waiting;
-    if (!newest) throw failure('CsrNotYetThere', `no CSR for ${node} since its kubelet started`);
-    if (more.length > 0) {
-      const names = waiting.map(({ name, uid }) => `${name} (${uid})`).join(', ');
-      throw failure(
-        'TwoMatchingCsrs',
-        `${waiting.length} CSRs were created since the kubelet started: ${names}`,
-      );
-    }
-    return { before: own.filter(({ uid }) => uid !== newest.uid).map(({ uid }) => uid), startedAt };
-  });
 }

@@ -14,6 +14,7 @@ const names = [
   'means-refused',
   'no-identity',
   'record-fails',
+  'record-waits',
   'second-fault',
   'upgraded',
 ];
@@ -85,6 +86,24 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     await approve(recovery);
     assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
     assert.equal(simulator.calls.filter((name) => name === 'objectToRestart').length, 4);
+  });
+
+  it('is not done if another master fails while the run waits for systemd to start the kubelet', async () => {
+    const simulator = recoveries.host(brokenCluster('record-waits'));
+    simulator.before('readPolicy', 2, ({ policy }) => {
+      policy.reobserveEveryMs = 100;
+    });
+    simulator.intercept('recordCsrs', async () => ({ uids: [], at: '', waited: true }));
+    simulator.intercept('objectToRestart', async (perform) =>
+      simulator.calls.includes('recordCsrs') ? { because: 'master-0 has failed' } : await perform(),
+    );
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    const { blocked } = await untilBlocked(recovery);
+    assert.match(blocked.error, /master-0 has failed/);
+    assert.ok(!simulator.calls.includes('restartKubelet'));
+    await abort(recovery);
+    assert.equal((await untilFinished(recovery)).outcome.status, 'aborted');
   });
 
   it('can be aborted after a failure just before it', async () => {
