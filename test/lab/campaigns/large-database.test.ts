@@ -127,7 +127,7 @@ test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
   await requireHealthyEtcd(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await restore.break('etcd-quorum-lost', 'master-0');
+  await restore.loseQuorumExceptOn('master-0');
   reportPeakMemory(t);
   await untilPlanned(t);
   const params = await restore.approve(t);

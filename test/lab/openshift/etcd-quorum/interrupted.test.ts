@@ -25,7 +25,7 @@ after(() => {
   writer.stop();
   shim.remove();
 });
-await restore.break('etcd-quorum-lost', 'master-0');
+await restore.loseQuorumExceptOn('master-0');
 writer.stop();
 
 test('an abort after fencing restores the data and manifests', async (t) => {

@@ -35,7 +35,7 @@ test(
     await requireHealthyEtcd(lab);
     const writer = await startWriter(lab);
     t.after(() => writer.stop());
-    await restore.break('etcd-quorum-lost', 'master-0');
+    await restore.loseQuorumExceptOn('master-0');
     await restore.recover('--runbook=EtcdQuorumRestore');
     shim.killAt({ script: 'start-etcd', when: 'ended' });
     const params = await restore.approve(t);
