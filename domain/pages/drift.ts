@@ -22,8 +22,13 @@ function stepChanges(id: string, before: Plan, after: Plan): string[] {
   if (!newStep) return [`step ${id} was removed`];
   if (old.script?.sha256 !== newStep.script?.sha256)
     return [`step ${id} runs a different version of its script`];
-  const differing = newStep.changes.find((change, index) => !isSame(change, old.changes[index]));
-  if (differing) return [`step ${id} changed for ${differing.what} (currently ${differing.from})`];
+  for (const [index, change] of newStep.changes.entries()) {
+    const { what, from } = change;
+    const was = old.changes[index];
+    if (was?.what !== what) return [`step ${id} now changes ${what}`];
+    if (was.from !== from) return [`step ${id} changed for ${what} (currently ${from})`];
+    if (!isSame(was, change)) return [`step ${id} has a different result for ${what}`];
+  }
   return isSame(old, newStep) ? [] : [`step ${id} has a different description`];
 }
 

@@ -4,6 +4,7 @@ import { defineRunbook } from '../../run/define-runbook.ts';
 import { checkQuorum } from '../../run/etcd/preflight.ts';
 import { decideQuorumRestore } from './decide.ts';
 import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
+import { sourceChanges } from './plan/text.ts';
 import { quorumRefusals } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
 
@@ -34,6 +35,7 @@ export const etcdQuorumRestore = defineRunbook({
   },
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
+  changedParameters: ({ pins: before }, { pins: after }) => sourceChanges(before, after),
   scope: 'cluster',
 });
 

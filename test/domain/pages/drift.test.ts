@@ -24,6 +24,16 @@ const drifts: [string, (plan: KubeletPlan) => void, RegExp][] = [
     /step bootstrap changed for \/etc\/kubernetes\/kubeconfig \(currently SHA-256 efef\); the bootstrap kubeconfig changed/,
   ],
   [
+    'the result of a step',
+    (plan) => (change(plan, 'bootstrap').to = 'another file'),
+    /^step bootstrap has a different result for \/etc\/kubernetes\/kubeconfig$/,
+  ],
+  [
+    'the subject of a step',
+    (plan) => (change(plan, 'bootstrap').what = '/etc/other'),
+    /^step bootstrap now changes \/etc\/other$/,
+  ],
+  [
     'a script',
     (plan) => {
       step(plan, 'restart').script = { name: 'restart-kubelet.sh', sha256: '9'.repeat(64) };

@@ -8,6 +8,14 @@ export function sourceText({ way, node, path }: Source): string {
   return `${{ copy: 'a copy of', database: 'the database in', snapshot: 'the snapshot' }[way]} ${path} on ${node}`;
 }
 
+/** Tells the approvers of an outdated plan if other data would now be restored. */
+export function sourceChanges(before: QuorumParameters, after: QuorumParameters): string[] {
+  const [was, is] = [before, after].map(
+    ({ restore }) => restore && `${sourceText(restore.source)} at ${progressText(restore.source)}`,
+  );
+  return was && is && was !== is ? [`the data to restore was ${was}, and is now ${is}`] : [];
+}
+
 const reasons: Record<Source['way'], string> = {
   survivor: 'The newest data is in',
   copy: 'The member with the longest log is not responding, so the newest data is in',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { whatChanged } from '../../../../domain/pages/drift.ts';
 import { rankDataDirectories } from '../../../../domain/runbooks/etcd-quorum-restore/data-directories.ts';
 import { inspectionFacts } from '../../../../domain/runbooks/etcd-quorum-restore/facts.ts';
 import { summaryOfQuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/summary.ts';
@@ -33,6 +34,17 @@ test('of two equal copies, the one whose log could be read is used, but a newer 
     doubts.map(({ fact }) => fact.split(':')[0]),
     ['master-0'],
   );
+});
+
+test('approvers are told if the data to restore has changed since the plan', () => {
+  const inspection = inspected('stopped', 'lost', 'lost');
+  const approved = quorumPlan(inspection);
+  assert.doesNotMatch(whatChanged(approved, { ...approved, because: '' }).join('; '), /data to restore/);
+  // A member that starts applies the committed entries of its log, even without quorum.
+  on(inspection, 0).directories[0]!.database!.revision += 3;
+  const why = whatChanged(approved, quorumPlan(inspection)).join('; ');
+  assert.match(why, /restore was a copy of .* at revision 80044 .*, and is now a copy of .* revision 80047 /);
+  assert.doesNotMatch(why, /currently/);
 });
 
 test('a plan for a chosen method names the method with the least data loss', () => {
