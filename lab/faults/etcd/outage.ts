@@ -11,7 +11,13 @@ import { layoutOf } from '../../kubeadm/paths.ts';
 import { nodeDir } from '../../settings.ts';
 import type { Fault, FaultTexts } from '../fault.ts';
 import { endBackOff } from '../kubeadm/control-plane.ts';
-import { hasExited, isEtcdHealthy, untilAllEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
+import {
+  hasExited,
+  isEtcdHealthy,
+  seeksLeader,
+  untilAllEtcdHealthy,
+  untilEtcdHealthy,
+} from '../shared/etcd-members.ts';
 import { etcdManifest, whileStopped } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 import { powerOff, powerOn } from '../shared/power.ts';
@@ -61,12 +67,28 @@ export const powerCutOneDisk = powerCut((_, node) => [node], {
   symptom: 'etcd on the node exits on startup; the other two regain quorum if both start.',
 });
 
-export const powerCutTwoDisks = powerCut(({ masters }, node) => masters.filter((master) => master !== node), {
+const twoDisks = powerCut(({ masters }, node) => masters.filter((master) => master !== node), {
   name: 'power-cut-two-disks',
   sentence: 'All masters lost power, and only the node still has its etcd disk.',
   symptom:
     'etcd on the node is running but unresponsive; etcd on the other two and all API servers exit on startup.',
 });
+
+export const powerCutTwoDisks: Fault = {
+  ...twoDisks,
+
+  /** The fault is complete once the survivor has applied its log, because that can still raise its revision. */
+  async break(lab, node, options) {
+    const { progress, signal } = options;
+    await twoDisks.break(lab, node, options);
+    const probe = async () => (await seeksLeader(lab, node)) || 'not yet';
+    await showWaiting(progress, `${node}: etcd runs without a leader`, probe, {
+      withinMs: 3 * 60_000,
+      signal,
+      usually: '45 s',
+    });
+  },
+};
 
 export function outage({ victims, spoil, shows, ...texts }: Outage): Fault {
   const { name } = texts;

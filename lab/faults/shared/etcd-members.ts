@@ -1,7 +1,7 @@
 import { succeeds } from '../../../lib/wait.ts';
 import type { Container, Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
-import { crictl } from './node-health.ts';
+import { crictl, on } from './node-health.ts';
 
 /** Unlike `endpoint health`, this succeeds during an alarm. */
 const READ = ['get', 'health'];
@@ -95,6 +95,14 @@ export async function hasExited(lab: Lab, master: string, sinceMs: number): Prom
   return (
     newest !== undefined && newest.state === 'CONTAINER_EXITED' && Number(newest.createdAt) / 1e6 > sinceMs
   );
+}
+
+/** Reads the log, because a member that was started without quorum does not serve clients. */
+export async function seeksLeader(lab: Lab, node: string): Promise<boolean> {
+  const container = await etcdContainer(lab, node);
+  if (!container) return false;
+  const log = await on(lab, node, 'sh', '-c', 'crictl logs "$0" 2>&1', container.id);
+  return log.includes('is starting a new election');
 }
 
 /** True if the node's member lists only itself. */
