@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Lab } from '../../../../lab/lab.ts';
+import { poll } from '../../../../lib/wait.ts';
 import { root, unless } from './node-output.ts';
 
 export interface StaticPods {
@@ -34,12 +35,22 @@ export async function mirrorFaults(
     if (wasInterrupted && mirror.statusAt < restartedAt)
       return `mirror pod ${pod} is stale: its status is older than the restart`;
     if (sandboxes[pod] !== hash) return `the container runtime runs ${pod} with hash ${sandboxes[pod]}`;
-    return mirror.ready ? undefined : `mirror pod ${pod} is not ready`;
+    return undefined;
   });
   return [
     ...each.filter((fault) => fault !== undefined),
     ...unless(manifests === before.manifests, 'manifests were changed'),
+    ...(await readinessFaults(lab, node)),
   ];
+}
+
+/** A restarted kubelet reports running containers as not ready for a few seconds, until it has probed them again. */
+function readinessFaults(lab: Lab, node: string): Promise<string[]> {
+  const check = async () =>
+    Object.entries(await mirrorsOf(lab, node))
+      .filter(([, { ready }]) => !ready)
+      .map(([pod]) => `mirror pod ${pod} is not ready`);
+  return poll(check, { until: (faults) => faults.length === 0, everyMs: 500, timeoutMs: 20_000 });
 }
 
 /**
