@@ -1,6 +1,9 @@
 module lab.test/coredns
 
-go 1.24.0
+go 1.27.0
+
+// Keeps the defaults of the Go version that the upstream program was written for.
+godebug default=go1.24
 
 require github.com/coredns/coredns v1.12.1
 

@@ -1,6 +1,9 @@
 module lab.test/cri-o
 
-go 1.24.3
+go 1.27.0
+
+// Keeps the defaults of the Go version that the upstream program was written for.
+godebug default=go1.24
 
 tool github.com/cri-o/cri-o/cmd/crio
 

@@ -1,6 +1,9 @@
 module lab.test/crictl
 
-go 1.24.1
+go 1.27.0
+
+// Keeps the defaults of the Go version that the upstream program was written for.
+godebug default=go1.24
 
 tool sigs.k8s.io/cri-tools/cmd/crictl
 

@@ -1,6 +1,9 @@
 module lab.test/temporal-server
 
-go 1.26.8
+go 1.27.0
+
+// Keeps the defaults of the Go version that the upstream program was written for.
+godebug default=go1.26
 
 tool (
 	go.temporal.io/server/cmd/server

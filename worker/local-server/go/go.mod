@@ -1,6 +1,9 @@
 module lab.test/temporal
 
-go 1.25.0
+go 1.27.0
+
+// Keeps the defaults of the Go version that the upstream program was written for.
+godebug default=go1.25
 
 tool github.com/temporalio/cli/cmd/temporal
 
