@@ -1,5 +1,5 @@
 // Entry point for the npm scripts that must work in a new clone, and for the build during `npm pack`. Installs missing
-// dependencies first. One of them is the Node that runs .ts files, so this file is plain JavaScript for Node 20 and newer.
+// dependencies first. This file is plain JavaScript, so that a Node.js that is too old can run it and say so.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -14,8 +14,7 @@ const programs = {
   archive: ['scripts/archive.ts'],
   build: ['scripts/build.ts'],
 };
-const oldestStarter = [20, 0];
-const oldestNode = [24, 12];
+const oldestNode = 26;
 
 await main(process.argv.slice(2));
 
@@ -23,9 +22,9 @@ async function main([name, ...rest]) {
   const program = programs[name];
   if (!program) fail(`usage: node scripts/entry.js ${Object.keys(programs).join('|')} [arguments]`, 2);
   if (name === 'build' && isInstallHere()) return;
-  if (isOlder(process.versions.node, oldestStarter)) {
+  if (Number.parseInt(process.versions.node, 10) < oldestNode) {
     fail(
-      `Node 20 or newer is needed to start; this is ${process.version}. Install a newer one from https://nodejs.org.`,
+      `Node ${oldestNode} or newer is needed; this is ${process.version}. Install a newer one from https://nodejs.org.`,
     );
   }
   if (isStale()) await install();
@@ -97,16 +96,9 @@ async function install() {
   console.error(`✓ Installing npm packages, ${seconds(began)}`);
 }
 
-/** The project's Node, or the current one if it is new enough. */
+/** The pinned Node.js, or the current one if the pinned one does not run on this machine. */
 function projectNode() {
-  for (const node of [localNode(), process.execPath]) {
-    const { status, stdout } = spawnSync(node, ['--version'], { encoding: 'utf8' });
-    if (status === 0 && !isOlder(stdout.trim().replace('v', ''), oldestNode)) return node;
-  }
-  return fail(
-    `Node ${oldestNode.join('.')} or newer is needed, but npm did not install it: ` +
-      'remove node_modules and run the same command again.',
-  );
+  return spawnSync(localNode(), ['--version']).status === 0 ? localNode() : process.execPath;
 }
 
 function localNode() {
@@ -131,11 +123,6 @@ function handOver([command, ...args], options = {}) {
 }
 
 function stay() {}
-
-function isOlder(version, [major, minor]) {
-  const [a, b] = version.split('.').map(Number);
-  return a < major || (a === major && b < minor);
-}
 
 function seconds(since) {
   return `${Math.round((Date.now() - since) / 1000)} s`;

@@ -1,4 +1,6 @@
 import type { Plan, RunbookName } from '../domain/run/plan.ts';
+import type { EtcdPlan } from '../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { KubeletRestartPlan } from '../domain/runbooks/kubelet-restart/parameters.ts';
 import { cleanUp } from './cleanup/workflow.ts';
 import { renewCertificates } from './control-plane-certificates/workflow.ts';
 import { rebuild } from './control-plane-rebuild/workflow.ts';
@@ -20,10 +22,10 @@ const procedures: Record<Exclude<RunbookName, ScriptedName>, (plan: never) => Pr
   ControlPlaneCertificates: renewCertificates,
   ControlPlaneRebuild: rebuild,
   EtcdQuorumRestore: restoreQuorum,
-  EtcdRecovery: (plan) => recoverMember(plan, {}),
+  EtcdRecovery: (plan: EtcdPlan) => recoverMember(plan, {}),
   EtcdSpace: freeSpace,
   KubeletAuthRecovery: recoverKubelet,
-  KubeletRestart: (plan) => restartKubelet(plan, () => undefined),
+  KubeletRestart: (plan: KubeletRestartPlan) => restartKubelet(plan, () => undefined),
   MasterReplacement: replaceMaster,
   NodeCertificates: approveCsrs,
   StaticPodRevision: replaceRevision,

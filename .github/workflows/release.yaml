@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       # Helm comes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:

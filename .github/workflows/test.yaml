@@ -35,7 +35,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # Kubernetes and the S3 server come from conda-forge.
       - uses: mamba-org/setup-micromamba@v2

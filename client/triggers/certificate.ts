@@ -38,7 +38,8 @@ export async function readCertificate(files: Files): Promise<SecureContextOption
 function requireUsable({ cert, key, ca }: { cert: string; key: string; ca?: string }): void {
   const isPair = new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
   if (!isPair) throw new Error('the key does not match the certificate');
-  if (ca !== undefined) void new X509Certificate(ca);
+  // oxlint-disable-next-line no-new -- The constructor throws if the file has no certificate.
+  if (ca !== undefined) new X509Certificate(ca);
 }
 
 async function read(name: string, file: string): Promise<string> {

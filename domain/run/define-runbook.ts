@@ -1,6 +1,6 @@
 import type { Plan } from './plan.ts';
 import type { AnyDecisionInput, ProposalRules, Runbook } from './runbook.ts';
-import { decideScripted } from './scripted/decide.ts';
+import { decideScripted, type ScriptedDecision } from './scripted/decide.ts';
 import type { ScriptedDefinition } from './scripted/definition.ts';
 import { outageRunbook } from './scripted/outage.ts';
 import { scriptedRunbook, type ScriptedRunbook } from './scripted/runbook.ts';
@@ -32,6 +32,6 @@ export function defineRunbook(definition: ScriptedDefinition | Omit<Runbook, 'co
     ...scriptedRunbook(name),
     title,
     definition,
-    decide: (input) => decideScripted(definition, input),
+    decide: (input: ScriptedDecision) => decideScripted(definition, input),
   };
 }

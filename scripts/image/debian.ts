@@ -11,7 +11,14 @@ import { during, type Progress, type Step } from '../../lib/progress.ts';
  * ssh and ssh-keygen for the worker, CA certificates, Node's libraries, an init process that reaps exited SSH
  * connections, and names for the user IDs that the cluster assigns.
  */
-const PACKAGES = ['openssh-client', 'ca-certificates', 'libstdc++6', 'tini', 'libnss-extrausers'];
+const PACKAGES = [
+  'openssh-client',
+  'ca-certificates',
+  'libstdc++6',
+  'libatomic1',
+  'tini',
+  'libnss-extrausers',
+];
 /** A fixed date, because accounts record their creation time. */
 const SELECTION = { variant: 'essential', packages: PACKAGES, env: { SOURCE_DATE_EPOCH: '0' } } as const;
 /** Unused at run time, or specific to the time and place of the build. */

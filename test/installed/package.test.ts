@@ -104,7 +104,7 @@ describe('the package, installed outside any checkout', () => {
       await rm(join(product.folder, 'node_modules/.bin/node'));
       old = join(place, 'old');
       await mkdir(old);
-      await writeFile(join(old, 'node'), '#!/bin/sh\necho v20.19.0\n', { mode: 0o755 });
+      await writeFile(join(old, 'node'), '#!/bin/sh\necho v24.21.0\n', { mode: 0o755 });
     });
 
     it('uses the system Node.js if it is new enough', async () => {
@@ -115,7 +115,7 @@ describe('the package, installed outside any checkout', () => {
     it('reports the required version, and how to get it', async () => {
       const { code, stderr } = await product.cpr(['--version'], { PATH: `${old}:/bin` });
       assert.equal(code, 1);
-      assert.match(stderr, /needs Node 24\.12 or newer.*optional/);
+      assert.match(stderr, /needs Node 26 or newer.*optional/);
     });
 
     it('finds a Node.js that npm hoisted to the top of a project', async () => {

@@ -99,7 +99,9 @@ export async function openRescue(options: RescueOptions): Promise<Rescue> {
     start,
     exitCode,
     host,
-    nameAnotherMaster: () => void named++,
+    nameAnotherMaster: () => {
+      named++;
+    },
     unread: () => (earlier + (current?.terminal.screen() ?? '')).slice(read),
     markRead: (text) => void (read += text.length),
     answer: (line) => current?.terminal.type(`${line}\r`),

@@ -50,13 +50,17 @@ export async function openSite(options: SiteOptions): Promise<Site> {
       assert.equal(code, 0, screen);
     },
     killWorker: () => workers.at(-1)!.kill(),
-    interruptWorker: async () => void (await workers.at(-1)!.stop()),
+    interruptWorker: async () => {
+      await workers.at(-1)!.stop();
+    },
     startWorker: async () => void workers.push(await fixture.startWorker(worker)),
     async killTemporal() {
       await temporal.killServer();
       return () => temporal.startServerAgain();
     },
-    abort: async () => void (await cpr('abort', '--by=ada', '--reason=second thoughts')),
+    abort: async () => {
+      await cpr('abort', '--by=ada', '--reason=second thoughts');
+    },
     async saveHistories() {
       await saveLines(
         directory,

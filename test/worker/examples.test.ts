@@ -18,7 +18,9 @@ registerHooks({
 });
 
 for (const name of ['rolling-restart', 'rotate-encryption-key'])
-  describe(`the example ${name}`, async () => void (await import(`../../examples/${name}/runbook.test.ts`)));
+  describe(`the example ${name}`, async () => {
+    await import(`../../examples/${name}/runbook.test.ts`);
+  });
 
 describe("the tutorial's own runbook", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-tutorial-'));

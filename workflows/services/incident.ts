@@ -29,9 +29,15 @@ export async function Incident(input: IncidentInput): Promise<void> {
   if (typeof cluster !== 'string')
     throw badRequest('This workflow is started only by health checks and recoveries');
   const updates = input.updates ?? [];
-  setHandler(incidentSignal, (update) => void (fieldsOf(update) && updates.push(update)), {
-    description: 'Check the cluster again now: {"recheck":true}',
-  });
+  setHandler(
+    incidentSignal,
+    (update) => {
+      if (fieldsOf(update)) updates.push(update);
+    },
+    {
+      description: 'Check the cluster again now: {"recheck":true}',
+    },
+  );
   let state = input.state ?? newIncident(cluster, now());
   for (;;) {
     const targets = await targetsOf(cluster);

@@ -58,7 +58,9 @@ async function scheduleSteps(
       ? []
       : [{ ...step, what, change: 'remove', apply: () => schedule.remove(cluster) }];
   const change = before === wanted ? 'already so' : before === undefined ? 'create' : 'change';
-  const apply = async () => void (await schedule.set(cluster, wanted));
+  const apply = async () => {
+    await schedule.set(cluster, wanted);
+  };
   return [{ ...step, what: `${what} every ${formatDuration(wanted)}`, change, apply }];
 }
 

@@ -31,15 +31,14 @@ export async function userSteps(): Promise<Step[]> {
     await managedFile({ path: paths.tmpfiles }, await deployFile('systemd/tmpfiles.conf')),
     accounts.code === 0
       ? upToDate(what)
-      : writeStep(what, false, [], async () => void (await mustRun(['systemd-sysusers', paths.sysusers]))),
+      : writeStep(what, false, [], async () => {
+          await mustRun(['systemd-sysusers', paths.sysusers]);
+        }),
     access.trim() === '2750 cpr cpr-serve'
       ? upToDate(directory)
-      : writeStep(
-          directory,
-          code === 0,
-          ['accessible only to the services'],
-          async () => void (await mustRun(['systemd-tmpfiles', '--create', paths.tmpfiles])),
-        ),
+      : writeStep(directory, code === 0, ['accessible only to the services'], async () => {
+          await mustRun(['systemd-tmpfiles', '--create', paths.tmpfiles]);
+        }),
   ];
 }
 

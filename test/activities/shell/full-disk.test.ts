@@ -124,7 +124,7 @@ async function installCertificate(on: FakeNode): Promise<ScriptCall> {
   const { pem, key } = await accepted(on);
   on.write(`${runDirectory}/own/key.pem`, key);
   const publicKey = new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'pem' });
-  return { script: 'install-certificate.sh', args: [node, hash(String(publicKey))], input: pem };
+  return { script: 'install-certificate.sh', args: [node, hash(publicKey)], input: pem };
 }
 
 async function accepted(on: FakeNode): Promise<{ pem: string; key: string }> {

@@ -181,8 +181,9 @@ describe('forcing a revision', () => {
     it(`changes nothing if the operator ${name} just after the observation`, async (t) => {
       const { state, access, scripts } = await setUp(t);
       let reads = 0;
-      state.interfere = (call) =>
-        void (call.path === path && ++reads === 2 && Object.assign(state.object, change));
+      state.interfere = (call) => {
+        if (call.path === path && ++reads === 2) Object.assign(state.object, change);
+      };
       await assert.rejects(forceNewRevision(access, input, 1), fails('PreconditionFailed'));
       assert.deepEqual([reads, scripts], [2, []]);
     });

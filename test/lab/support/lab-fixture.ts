@@ -50,7 +50,9 @@ export async function openLabFixture(
   const directory = mkdtempSync(join(tmpdir(), 'cpr-lab-test-'));
   const inventory = writeInventory(lab, directory, 'clusters', change);
   const workers = new Set<WorkerProcess>();
-  const killWorkers = async () => void (await Promise.all([...workers].map((worker) => worker.kill())));
+  const killWorkers = async () => {
+    await Promise.all([...workers].map((worker) => worker.kill()));
+  };
   return {
     lab,
     temporal,

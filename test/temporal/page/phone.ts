@@ -41,10 +41,9 @@ export async function newPhone(browser: Browser, colorScheme: 'light' | 'dark' =
   });
   const errors: string[] = [];
   page.on('pageerror', ({ message }) => errors.push(message));
-  page.on(
-    'console',
-    (line) => void (/Content.Security.Policy|Trusted/.test(line.text()) && errors.push(line.text())),
-  );
+  page.on('console', (line) => {
+    if (/Content.Security.Policy|Trusted/.test(line.text())) errors.push(line.text());
+  });
   const failedLoads: string[] = [];
   page.on('requestfailed', (request) =>
     failedLoads.push(`${request.url()}: ${request.failure()?.errorText}`),

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { connect, createServer, type IncomingHttpHeaders } from 'node:http2';
+import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 /** A gRPC proxy in front of Temporal that counts the open activity polls, as the frontend does for its limit. */
 export async function countPolls(target: string) {
   const upstream = connect(`http://${target}`).on('error', () => {});
   const polls = { open: 0, peak: 0 };
-  const server = createServer().on('stream', (down, headers) => {
+  const server = createServer().on('stream', (down: ServerHttp2Stream, headers) => {
     const up = upstream.request(headers);
     let isOpen = headers[':path']?.endsWith('/PollActivityTaskQueue') === true;
     if (isOpen) polls.peak = Math.max(polls.peak, ++polls.open);

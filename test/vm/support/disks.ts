@@ -15,6 +15,8 @@ export const DATA = '/srv/cpr';
 const PACKAGES = [
   ['linux-image-amd64', 'initramfs-tools', 'systemd', 'systemd-sysv', 'udev', 'dbus', 'libpam-systemd'],
   ['apparmor', 'iptables', 'kmod', 'openssh-server', 'iproute2', 'procps', 'perl', 'mount', 'e2fsprogs'],
+  // Node.js needs this library.
+  ['libatomic1'],
 ].flat();
 
 const FILES = {

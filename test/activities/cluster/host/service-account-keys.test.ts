@@ -8,8 +8,8 @@ import { fakeNode } from '../../support/fakes/node.ts';
 function makeKey() {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return {
-    public: String(publicKey.export({ type: 'spki', format: 'pem' })),
-    private: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),
+    public: publicKey.export({ type: 'spki', format: 'pem' }),
+    private: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     sum: hash('sha256', publicKey.export({ type: 'spki', format: 'der' })).slice(0, 12),
   };
 }

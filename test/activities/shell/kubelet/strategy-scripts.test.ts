@@ -180,7 +180,7 @@ describe('the KubeletAuthRecovery strategy scripts', { concurrency: 2 }, () => {
     const pair = await ownPair(on);
     on.write(`${runDirectory}/own/key.pem`, pair.key);
     const publicKey = new X509Certificate(pair.pem).publicKey.export({ type: 'spki', format: 'pem' });
-    const args = [node, hash(String(publicKey))];
+    const args = [node, hash(publicKey)];
     await assert.rejects(run(on, 'install-certificate.sh', args, pair.pem), /HTTP 401 for its own Node/);
     assert.equal(on.has(`${pki}/kubelet-client-current.pem`), false);
     pair.accept();

@@ -174,19 +174,27 @@ async function root(script: string): Promise<string> {
 
 async function withTmpfs(path: string, size: string) {
   await root(`mkdir -p ${path} && mount -t tmpfs -o size=${size} tmpfs ${path}`);
-  const takeAway = async () => void (await root(`! mountpoint -q ${path} || umount ${path}`));
+  const takeAway = async () => {
+    await root(`! mountpoint -q ${path} || umount ${path}`);
+  };
   return { takeAway, [Symbol.asyncDispose]: takeAway };
 }
 
 async function readOnly(path: string): Promise<AsyncDisposable> {
   await root(`mount -o remount,bind,ro ${path}`);
-  return { [Symbol.asyncDispose]: async () => void (await root(`mount -o remount,bind,rw ${path}`)) };
+  return {
+    [Symbol.asyncDispose]: async () => {
+      await root(`mount -o remount,bind,rw ${path}`);
+    },
+  };
 }
 
 async function withoutSudo(): Promise<AsyncDisposable> {
   await root('mv /etc/sudoers.d/core /run/sudoers-of-core');
   return {
-    [Symbol.asyncDispose]: async () => void (await root('mv /run/sudoers-of-core /etc/sudoers.d/core')),
+    [Symbol.asyncDispose]: async () => {
+      await root('mv /run/sudoers-of-core /etc/sudoers.d/core');
+    },
   };
 }
 

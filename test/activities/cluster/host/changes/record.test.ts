@@ -23,8 +23,7 @@ async function recorded(t: TestContext, files: Record<string, string> = {}) {
 }
 
 const dropIn = 'etc/systemd/system/kubelet.service.d/20-extra.conf';
-const newKey = () =>
-  generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+const newKey = () => generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
 const encryption = (...keys: string[]) =>
   `resources:\n- resources: [secrets]\n  providers:\n  - aescbc:\n      keys:\n${keys.map((key) => `      - {name: ${key}, secret: ${key.padEnd(43, 'A')}=}\n`).join('')}`;
 
