@@ -55,8 +55,8 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
     await sh(`mkdir 'opt with spaces'; tar -xzf ${archive.file} -C opt*; ln -s opt*/*/bin/cpr cpr`);
   });
 
-  it('is at most 120 MB, and matches its checksum', async () => {
-    assert.ok(archive.bytes <= 120e6, `${archive.bytes} bytes`);
+  it('is at most 125 MB, and matches its checksum', async () => {
+    assert.ok(archive.bytes <= 125e6, `${archive.bytes} bytes`);
     await mustRun(['sha256sum', '--check', `${archive.file}.sha256`], { cwd: dirname(archive.file) });
   });
 
@@ -179,7 +179,7 @@ describe('the archive, for an ordinary user without Node, npm or a network', { c
       wanted.map(({ name, version }) => `${name} ${version}`).filter((title) => !titles.includes(title)),
       [],
     );
-    assert.match(titles.join(), /Node\.js 24.*Temporal CLI/);
+    assert.match(titles.join(), /Node\.js 26.*Temporal CLI/);
   });
 });
 
