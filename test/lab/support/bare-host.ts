@@ -55,7 +55,7 @@ export async function startBareHost(options: TaskOptions): Promise<void> {
   const [baseRoot, { server, sql }] = [await ensureDebian(options), await ensureTemporalServer(options)];
   await cp(server, join(media, 'temporal/temporal-server'));
   await cp(sql, join(media, 'temporal/temporal-sql-tool'));
-  await Promise.all([mirrorPostgres(baseRoot), stageArchive()]);
+  await Promise.all([mirrorPackages(baseRoot), stageArchive()]);
   createNode(settings, INFRA, { baseRoot, imagesDir: media, pauseImage: PAUSE_IMAGE }, [
     { path: 'etc/hosts', content: `127.0.0.1 localhost ${INFRA}\n` },
     { path: 'etc/apt/sources.list', content: `deb [trusted=yes] file:${MEDIA}/debs ./\n` },
@@ -74,7 +74,8 @@ export async function startBareHost(options: TaskOptions): Promise<void> {
 /** Runs the commands of deploy/systemd/README.md. The umask must not keep the services from reading the files. */
 export async function installArchive(): Promise<void> {
   const { name } = await sharedArchive();
-  await output(`umask 077; sudo tar -xzf ${MEDIA}/${name}.tar.gz -C /usr/local/lib
+  await output(`sudo apt-get install --yes libatomic1
+    umask 077; sudo tar -xzf ${MEDIA}/${name}.tar.gz -C /usr/local/lib
     sudo ln -sf /usr/local/lib/${name}/bin/cpr /usr/local/bin/cpr`);
 }
 
@@ -83,14 +84,14 @@ async function stageArchive(): Promise<void> {
   await cp(file, join(media, `${name}.tar.gz`));
 }
 
-/** An apt repository with PostgreSQL and the dependencies that the node lacks. */
-async function mirrorPostgres(baseRoot: string): Promise<void> {
+/** An apt repository with PostgreSQL, libatomic and the dependencies that the node lacks. */
+async function mirrorPackages(baseRoot: string): Promise<void> {
   const [apt, debs] = [join(settings.dir, 'apt'), join(media, 'debs')];
   await privateApt(apt, SUITE);
   await cp(join(baseRoot, 'var/lib/dpkg/status'), join(apt, 'status'));
   await mkdir(join(debs, 'partial'), { recursive: true });
   const flags = ['-o', `Dir::Cache::archives=${debs}`, '--yes', '--download-only', '--no-install-recommends'];
-  await mustRun(['apt-get', ...privateOptions(apt), ...flags, 'install', 'postgresql'], {
+  await mustRun(['apt-get', ...privateOptions(apt), ...flags, 'install', 'postgresql', 'libatomic1'], {
     env: aptProxies(),
   });
   const index = `for deb in *.deb; do
