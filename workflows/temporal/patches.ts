@@ -1,4 +1,4 @@
-import { patched } from '@temporalio/workflow';
+import { patched, workflowInfo } from '@temporalio/workflow';
 
 let isRecent = false;
 
@@ -15,4 +15,13 @@ export function isSince050(): boolean {
 /** `patched()`, for a change that was made before 0.5.0. */
 export function patchedBefore050(id: string): boolean {
   return isRecent || patched(id);
+}
+
+/**
+ * Returns `isTrue`, and records it so that a replay decides the same. Use it for a decision that depends on seconds of
+ * workflow time. If a query makes a worker load a run, Temporal's SDK applies the newest events before their workflow
+ * task has started, so the code sees an earlier time than any replay does. Such code counts as replaying, and gets false.
+ */
+export function recordedDecision(id: string, isTrue: boolean): boolean {
+  return (isTrue || workflowInfo().unsafe.isReplaying) && patched(id);
 }

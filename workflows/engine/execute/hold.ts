@@ -5,6 +5,7 @@ import { labelled, pauseWatch, readPauseOf } from '../../temporal/activities.ts'
 import { unless } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
+import { recordedDecision } from '../../temporal/patches.ts';
 import { hasApproval } from '../approval/approval.ts';
 import { notifyWaitOver, sendNotification } from '../notify.ts';
 import { isAborted, logEvent, now, type Run } from '../run.ts';
@@ -29,8 +30,15 @@ export function holdRollbackWhilePaused(run: Run): Promise<Held> {
 /** How old the last activity's reading may be. The worker reads the pause again before every change. */
 const justNowMs = 3000;
 
+function wasJustRead({ notPausedAt }: Run): boolean {
+  if (notPausedAt === undefined) return false;
+  const isOld = Math.abs(Date.now() - notPausedAt) > justNowMs;
+  return !recordedDecision(`old-pause-reading-${notPausedAt}`, isOld);
+}
+
 async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
-  if (Math.abs(Date.now() - (run.notPausedAt ?? 0)) <= justNowMs) return 'not';
+  if (wasJustRead(run)) return 'not';
+  delete run.notPausedAt;
   let reading = await readPause(run.state.cluster);
   if (reading.state === 'off') return 'not';
   let shown: Shown | undefined;
