@@ -28,6 +28,7 @@ export async function workflowBundle(logger: Logger = new DefaultLogger('WARN'))
   const { code } = await bundleWorkflowCode({
     workflowsPath: join(root, 'workflows', 'index.ts'),
     payloadConverterPath: join(root, 'workflows', 'payload-converter.ts'),
+    workflowInterceptorModules: [join(root, 'workflows', 'temporal', 'timer-clock.ts')],
     logger,
     // Neither stack traces nor the code (see `workflowsHash`) may depend on the build directory.
     webpackConfigHook: ({ output, ...config }) => ({

@@ -3,14 +3,21 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { Worker } from '@temporalio/worker';
 import { overridesOf } from '../../activities/simulator/etcd/operator.ts';
+import { workflowBundle } from '../../worker/bundle.ts';
 import { changeMemberAddress, healthyEtcd, type TestEtcd } from '../activities/simulator/etcd/state.ts';
 import { brokenCluster, nodeIn, type TestCluster } from '../activities/simulator/state.ts';
 import { afterLongShutdown } from '../support/certificates.ts';
 import { clusterWithWorkers } from '../support/kubelet/stalls.ts';
 import { approve } from '../temporal/support/approvals/commands.ts';
 import { kubeletRecoveryEffects } from '../temporal/support/effects.ts';
-import { type Runbook, startRecovery, untilFinished } from '../temporal/support/recoveries.ts';
+import {
+  type Runbook,
+  startRecovery,
+  untilApprovalRequest,
+  untilFinished,
+} from '../temporal/support/recoveries.ts';
 import { startTestTemporal, type TestTemporal } from '../temporal/support/temporal.ts';
 import { spawnWorker } from '../temporal/support/worker-process.ts';
 
@@ -114,4 +121,37 @@ describe('A worker killed with SIGKILL', { concurrency: true, timeout: 540_000 }
       assert.deepEqual(left.effects, effects);
     });
   }
+});
+
+// The query waits 3 s for the dead worker. The recheck's timer fires meanwhile, and the query takes that event to the
+// other worker before the event's workflow task has started.
+it('a waiting run still replays if it is queried just after its worker was killed', async (t) => {
+  const temporal = await startTestTemporal();
+  const directory = await mkdtemp(join(tmpdir(), 'cpr-killed-'));
+  const [file, cluster] = [join(directory, 'cluster.json'), brokenCluster('queried')];
+  await writeFile(
+    file,
+    JSON.stringify({ ...cluster, policy: { ...cluster.policy, reobserveEveryMs: 2500 } }),
+  );
+  const options = { entry, args: [file], env: { TEMPORAL_ADDRESS: temporal.server.address } };
+  const workers = await Promise.all([spawnWorker(options), spawnWorker(options)]);
+  t.after(async () => {
+    await Promise.all(workers.map((worker) => worker.kill()));
+    await temporal.close();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  const recovery = await startRecovery(temporal, { cluster: cluster.name });
+  await untilApprovalRequest(recovery);
+  const tasks = (await recovery.fetchHistory()).events!.map(
+    (event) => event.workflowTaskStartedEventAttributes,
+  );
+  const identity = tasks.findLast(Boolean)!.identity!;
+  await workers.find(({ pid }) => identity.includes(`/${pid}/`))!.kill();
+  // The second query, in `approve`, waits for the workflow task, so that the approval is not part of that task.
+  await untilApprovalRequest(recovery);
+  await approve(recovery);
+  assert.equal((await untilFinished(recovery)).outcome.status, 'healed');
+  const history = await recovery.fetchHistory();
+  await Worker.runReplayHistory({ workflowBundle: await workflowBundle() }, history, recovery.workflowId);
 });

@@ -117,6 +117,17 @@ describe('a pause', () => {
       assert.deepEqual([await hold(run), readings], ['released', []]);
     });
 
+  for (const [ageMs, held] of [
+    [3000, 'not'],
+    [3001, 'released'],
+  ] as const)
+    it(`is ${held === 'not' ? 'not ' : ''}read again ${ageMs} ms after an activity has read it`, async (t) => {
+      t.mock.timers.enable({ apis: ['Date'], now: ageMs });
+      const { run } = approvedRun(t, onePause());
+      run.notPausedAt = 0;
+      assert.equal(await holdWhilePaused(run), held);
+    });
+
   it("repeats a step's check", async (t) => {
     let checks = 0;
     const { run } = approvedRun(t, onePause());

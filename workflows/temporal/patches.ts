@@ -19,8 +19,8 @@ export function patchedBefore050(id: string): boolean {
 
 /**
  * Returns `isTrue`, and records it so that a replay decides the same. Use it for a decision that depends on seconds of
- * workflow time. If a query makes a worker load a run, Temporal's SDK applies the newest events before their workflow
- * task has started, so the code sees an earlier time than any replay does. Such code counts as replaying, and gets false.
+ * workflow time, because a query can make code run with an earlier time than any replay sees (see `timer-clock.ts`).
+ * Such code counts as replaying, and gets false.
  */
 export function recordedDecision(id: string, isTrue: boolean): boolean {
   return (isTrue || workflowInfo().unsafe.isReplaying) && patched(id);
