@@ -68,7 +68,10 @@ export function undelivered(session: Session, cluster?: string): Promise<Undeliv
 async function failuresIn({ client }: Session, info: WorkflowExecutionInfo): Promise<Undelivered[]> {
   const handle = client.workflow.getHandle(info.workflowId, info.runId);
   // Described first, so that an activity that fails in between is found in the history.
-  const pending = info.status.name === 'RUNNING' ? (await handle.describe()).raw.pendingActivities : [];
+  const described = info.status.name === 'RUNNING' ? await handle.describe() : undefined;
+  // The list lags behind. Only a test completes despite a failure, and its user has seen the result.
+  if (described?.status.name === 'COMPLETED') return [];
+  const pending = described?.raw.pendingActivities;
   const events = (await handle.fetchHistory()).events ?? [];
   return deliveriesIn(events).flatMap(({ eventId, activityId, cluster, target }) => {
     const final = finalFailureOf(events, eventId);

@@ -293,7 +293,8 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
   it('can be tested: the result shows whether each one received the notification', async () => {
     recoveries.host(brokenCluster('tested', { notify: ['gone', 'ops'] }));
     const { client, server } = recoveries.temporal;
-    const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
+    const place = { address: server.address, namespace: 'default' };
+    const gateway = gatewayOf({ client, place });
     const deliveries = await gateway.testNotifiers('tested', { by: 'anna', timeoutMs: 60_000 });
     assert.deepEqual(
       deliveries.map(({ name, state }) => [name, state]),
@@ -309,5 +310,14 @@ describe('The notification targets in the inventory', { concurrency: 4, timeout:
       [],
       'a failed test was already reported to the user who ran it',
     );
+
+    // Temporal's list can still show a workflow as running for a moment after it has completed.
+    const query = "WorkflowId STARTS_WITH 'notification/tested/'";
+    const listed = () => Array.fromAsync(client.workflow.list({ query }));
+    await until(async () => (await listed()).length > 0);
+    const outdated = { ...(await listed())[0], status: { name: 'RUNNING' } };
+    const workflow = Object.create(client.workflow, { list: { value: () => [outdated] } });
+    const lagging = Object.create(client, { workflow: { value: workflow } });
+    assert.deepEqual(await gatewayOf({ client: lagging, place }).undelivered('tested'), []);
   });
 });
