@@ -54,6 +54,15 @@ describe('expired kubeadm certificates', () => {
     }
   });
 
+  for (const [state, observe] of Object.entries({
+    missing: () => withoutKubeletCertificates(stopOn(endIn(healthyObservation(), 200))),
+    expired: () => stopOn(endIn(healthyObservation(), -3, undefined, ['kubelet'])),
+  }))
+    it(`replace a kubelet's ${state} certificate before a restore, although an API server answers from its cache`, () => {
+      const observation = { ...observe(), api: healthyObservation().api };
+      assert.equal(diagnosisOf(observation).runbook, 'ControlPlaneCertificates');
+    });
+
   it("leave a kubelet's own to KubeletAuthRecovery while the API works", () => {
     assert.deepEqual(diagnosisOf(endIn(healthyObservation(), -3, ['master-1'], ['kubelet'])).codes, []);
   });

@@ -15,7 +15,7 @@ import { formatDuration, listOf } from '../../../text.ts';
 import { loggedFact } from '../../causes/own-errors.ts';
 import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
-import { breaksQuorum } from '../etcd/members.ts';
+import { breaksQuorum, quorumLoss } from '../etcd/members.ts';
 import { notLoadedOn, oldCredentialErrors } from './not-loaded.ts';
 
 export const controlPlaneCertificateFindings = {
@@ -119,7 +119,7 @@ export const certificateRenewalFindings = {
     headline: 'the control plane certificates have expired',
     breaks: 'certificates',
     find: (context) => {
-      const expired = expiredIn(context.observation);
+      const expired = expiredIn(context);
       if (expired.length === 0) return kubeletsWithoutCertificate(context);
       if (isClusterWide(context, nodesOf(expired))) return outage(expired, context.observation);
       return nodesOf(expired).map((node): Occurrence => {
@@ -132,9 +132,10 @@ export const certificateRenewalFindings = {
 
   ControlPlaneCertificatesExpiring: {
     headline: 'the control plane certificates expire soon',
-    find: ({ observation }) => {
+    find: (context) => {
       // The renewal of expired certificates comes first.
-      if (expiredIn(observation).length > 0) return undefined;
+      if (expiredIn(context).length > 0) return undefined;
+      const { observation } = context;
       const nowMs = Date.parse(observation.at);
       const due = certificatesWhere(
         observation,
@@ -191,11 +192,17 @@ function certificatesWhere(
     .toSorted((left, right) => endOf(left) - endOf(right));
 }
 
+/** Without quorum, an API server still answers reads from its cache, for as long as no kubelet restarts it. */
+function isApiWorking(context: DiagnosisContext): boolean {
+  return context.observation.api.known && !quorumLoss(context);
+}
+
 /** While the API works, an expired kubelet certificate alone is left to KubeletAuthRecovery. */
-function expiredIn(observation: Observation): Found[] {
+function expiredIn(context: DiagnosisContext): Found[] {
+  const { observation } = context;
   const nowMs = Date.parse(observation.at);
   const expired = certificatesWhere(observation, (one) => isInUse(one) && endsBefore(one, nowMs));
-  return observation.api.known && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
+  return isApiWorking(context) && expired.every(({ certificate }) => isKubelets(certificate)) ? [] : expired;
 }
 
 /**
@@ -203,12 +210,12 @@ function expiredIn(observation: Observation): Found[] {
  * effect is the same, and KubeletAuthRecovery cannot run without the API.
  */
 function kubeletsWithoutCertificate(context: DiagnosisContext): Occurrence[] {
+  if (isApiWorking(context)) return [];
   const { observation } = context;
   const affected = observation.masters
     .filter((master) => !isReset(master))
     .filter(
       ({ host, kubelet, apiServer }) =>
-        !observation.api.known &&
         lacksKubeletCertificate(valueOf(host)?.certificates ?? []) &&
         valueOf(kubelet)?.healthz === 'refused' &&
         valueOf(apiServer)?.healthy === false,
