@@ -27,16 +27,18 @@ export function renderLabUp(lab: {
 }
 
 function suggestedFaults(platform: string | undefined, masters: readonly string[]): [string, string][] {
+  const isSingle = masters.length === 1;
   if (platform === 'kubeadm') {
-    const etcd = masters.length === 1 ? 'etcd-all-corrupt' : 'etcd-data-lost master-1';
+    const etcd = isSingle ? 'etcd-all-corrupt' : 'etcd-data-lost master-1';
     return [
       ['cpr lab break certificates-expired', 'let the certificates expire'],
       [`cpr lab break ${etcd}`, 'or break etcd'],
     ];
   }
-  const kubelet: [string, string] = ['cpr lab break kubelet-anonymous master-1', 'break a kubelet'];
-  // Recovering the member requires an etcd operator.
-  if ((platform ?? 'none') === 'none') return [kubelet];
+  const node = isSingle ? 'master-0' : 'master-1';
+  const kubelet: [string, string] = [`cpr lab break kubelet-anonymous ${node}`, 'break a kubelet'];
+  // Recovering a member requires other members and an etcd operator.
+  if (isSingle || (platform ?? 'none') === 'none') return [kubelet];
   return [kubelet, ['cpr lab break etcd-address-change master-2', 'or break an etcd member']];
 }
 

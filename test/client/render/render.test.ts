@@ -48,6 +48,8 @@ describe('screens', () => {
     'a paused schedule': () => renderSchedule(schedule(true), now, plain),
     'a lab that is up': () => renderLabUp(lab),
     'a lab that is up, with an etcd operator': () => renderLabUp({ ...lab, platform: 'main' }),
+    'a lab that is up, with one master': () =>
+      renderLabUp({ ...lab, platform: 'main', masters: ['master-0'] }),
     'a lab that is partially up': () =>
       renderLabStatus({
         state: 'half up',
