@@ -17,22 +17,27 @@ export interface PriorFaults {
   cannotReport?: true | undefined;
 }
 
-export function priorFaultsOf(target: MasterObservation | undefined, observation: Observation): PriorFaults {
+/** `isApiDown`: an API server that has lost etcd can still respond, so the caller may know better than the default. */
+export function priorFaultsOf(
+  target: MasterObservation | undefined,
+  observation: Observation,
+  isApiDown = !observation.api.known,
+): PriorFaults {
   if (!target) return {};
-  const { api, masters } = observation;
+  const { masters } = observation;
   const isFull = masters.some(({ member }) =>
     valueOf(member?.alarms)?.some(({ type }) => type === 'NOSPACE'),
   );
   // If the API and the target's member are already down, the repair cannot break quorum, whatever the state of the
   // other members.
-  const isOutage = !api.known && hasFailedMember(target);
+  const isOutage = isApiDown && hasFailedMember(target);
   const failedMasters = masters
     .filter((other) => other.name !== target.name && (isOutage || hasFailedMember(other)))
     .map(({ name }) => name);
   return {
     ...ownFaultsOf(target, observation),
     ...(failedMasters.length > 0 && { failedMasters }),
-    ...((isFull || !api.known) && { cannotReport: true }),
+    ...((isFull || isApiDown) && { cannotReport: true }),
   };
 }
 

@@ -2,6 +2,7 @@ import { classify } from '../../cluster/kubelet/classification/classify.ts';
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import { evidenceFrom, factOf, type Unknown, valueOf } from '../../cluster/reading.ts';
 import { isAnotherStarting } from '../../cluster/starting.ts';
+import { isApiWorking } from '../../diagnosis/findings/etcd/members.ts';
 import { onPlatform } from '../../platform/index.ts';
 import {
   checkEtcdData,
@@ -60,25 +61,29 @@ export function decideKubeletRestart(input: KubeletRestartDecision): Decision<Ku
   return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
 }
 
+/**
+ * Some checks do not apply while the API is down. An API server that responds therefore counts as down only if the
+ * members show that quorum is lost, and a read that needs etcd has failed too.
+ */
+function isApiDown({ observation, closer }: KubeletRestartDecision): boolean {
+  const hasReadFailed = closer?.nodesUnread?.cause === 'ApiUnreachable';
+  return hasReadFailed ? !isApiWorking({ observation }) : !observation.api.known;
+}
+
 /** The API server is one of the kubelet's pods, so a master's repair must not depend on it. */
-function checkApi({
-  observation,
-  closer,
-  request,
-}: KubeletRestartDecision): KubeletRestartPreflightFailure | undefined {
+function checkApi(input: KubeletRestartDecision): KubeletRestartPreflightFailure | undefined {
+  const { observation, closer, request } = input;
   const { nodes = [], nodesUnread } = closer ?? {};
-  const failure = checkApiReachable(observation);
   const hasStalledMaster = nodes.some((one) => one.isMaster && isStalled(one));
-  if (failure) return hasStalledMaster ? undefined : failure;
+  if (hasStalledMaster && isApiDown(input)) return undefined;
   // A hung runtime blocks the logs of etcd and the API server, which may then respond only from its cache. The Node
   // would show a cordon, but that does not matter for a master that was named.
   if (hasStalledMaster && request.node !== undefined) return undefined;
-  return (
-    nodesUnread &&
-    preflightFailure('EvidenceIncomplete', 'could not read the Nodes', [
-      factOf(nodesUnread, 'Nodes', () => ''),
-    ])
-  );
+  const failure = checkApiReachable(observation);
+  if (failure || !nodesUnread) return failure;
+  return preflightFailure('EvidenceIncomplete', 'could not read the Nodes', [
+    factOf(nodesUnread, 'Nodes', () => ''),
+  ]);
 }
 
 function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decision<KubeletRestartPlan> {
@@ -96,6 +101,7 @@ function evaluateNode(node: InspectedNode, input: KubeletRestartDecision): Decis
   const priorFaults = priorFaultsOf(
     observation.masters.find((master) => master.name === name),
     observation,
+    isApiDown(input),
   );
   if (seen.certificateFault !== undefined) priorFaults.cannotReport = true;
   const found: StalledNode = { node, seen, stall, priorFaults };
@@ -127,8 +133,9 @@ function notInspectedRefusal(node: InspectedNode, { why, cause = 'NodeUnreachabl
 
 function checkMaster(
   found: StalledNode,
-  { observation }: KubeletRestartDecision,
+  input: KubeletRestartDecision,
 ): KubeletRestartPreflightFailure | undefined {
+  const { observation } = input;
   const { name } = found.node;
   const target = observation.masters.find((master) => master.name === name);
   if (!target) {
@@ -138,7 +145,7 @@ function checkMaster(
   const classes = observation.masters.map((master) => classify(master, observation));
   const situation: Situation = { observation, target, classes, priorFaults: found.priorFaults };
   // A remediator cannot act without the API.
-  const remediators = observation.api.known ? [checkRemediators] : [];
+  const remediators = isApiDown(input) ? [] : [checkRemediators];
   return (
     firstPreflightFailure(situation, [
       checkUnitsCanStart,

@@ -3,17 +3,24 @@ import { test } from 'node:test';
 import { components } from '../../../domain/cluster/host/programs.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { isCause, isCausedBy } from '../../../domain/diagnosis/causes/causes.ts';
+import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { headlineOf, nameOf } from '../../../domain/diagnosis/finding.ts';
 import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import { knownValue } from '../../support/etcd/observations.ts';
-import { type BreakableMaster, diagnoseOutage } from '../../support/faults/outage.ts';
-import { observedAt, secondsAfter, unreachableBySsh } from '../../support/observations.ts';
+import { type BreakableMaster, diagnoseOutage, observeOutage } from '../../support/faults/outage.ts';
+import {
+  healthyObservation,
+  observedAt,
+  secondsAfter,
+  unreachableBySsh,
+} from '../../support/observations.ts';
 
 type Change = (master: BreakableMaster) => unknown;
 
 const healthy: Change = () => {};
 const rebooted: Change = (on) => on.reboot();
 const stopped: Change = (on) => on.stop('kubelet', 'disabled');
+const stoppedOnce: Change = (on) => on.stop('kubelet', 'enabled');
 const masked: Change = (on) => on.stop('kubelet', 'masked');
 const crashing =
   (error: string): Change =>
@@ -89,14 +96,15 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
     'KubeletStopped on master-0',
     'ConfigurationRepair',
   ],
-  [
-    'one kubelet is stopped',
-    [(on) => on.stop('kubelet', 'enabled'), healthy, healthy],
-    'KubeletStopped on master-0',
-    'KubeletRestart',
-  ],
+  ['one kubelet is stopped', [stoppedOnce, healthy, healthy], 'KubeletStopped on master-0', 'KubeletRestart'],
   ['one kubelet is masked', [masked, healthy, healthy], 'KubeletStopped on master-0'],
   ['all kubelets are stopped', [stopped, stopped, stopped], 'KubeletStopped', 'ConfigurationRepair'],
+  [
+    'two kubelets are stopped',
+    [stoppedOnce, stoppedOnce, healthy],
+    'KubeletStopped on master-0, KubeletStopped on master-1',
+    'ConfigurationRepair',
+  ],
   [
     'starting a kubelet would restore quorum',
     [stopped, corrupt, healthy],
@@ -138,6 +146,16 @@ for (const [when, masters, causes, runbook] of cases)
     assert.equal(found.filter(isCause).map(nameOf).join(', '), causes);
     assert.equal(chooseRunbook(found)?.runbook.name, runbook);
   });
+
+for (const [when, masters, , runbook] of cases) {
+  const { observation, etcd } = observeOutage(...masters);
+  if (observation.api.known) continue;
+  test(`an API server that still reports its version does not change the runbook when ${when}`, () => {
+    const { api } = healthyObservation();
+    const found = diagnose({ ...observation, api }, known({ runs: [], leaseWatched: false }, ''), etcd);
+    assert.equal(chooseRunbook(found)?.runbook.name, runbook);
+  });
+}
 
 test('the pods of a former hostname do not count as failed components', () => {
   const found = diagnoseOutage(rebootedAsAnother, rebootedAsAnother, rebootedAsAnother);

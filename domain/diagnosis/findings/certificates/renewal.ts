@@ -15,7 +15,7 @@ import { formatDuration, listOf } from '../../../text.ts';
 import { loggedFact } from '../../causes/own-errors.ts';
 import { isReset } from '../../configuration/machine.ts';
 import type { DiagnosisContext, FindingDefinition, Occurrence } from '../../definition.ts';
-import { breaksQuorum, quorumLoss } from '../etcd/members.ts';
+import { breaksQuorum, isApiWorking } from '../etcd/members.ts';
 import { notLoadedOn, oldCredentialErrors } from './not-loaded.ts';
 
 export const controlPlaneCertificateFindings = {
@@ -190,11 +190,6 @@ function certificatesWhere(
     )
     .filter(({ certificate }) => matches(certificate))
     .toSorted((left, right) => endOf(left) - endOf(right));
-}
-
-/** Without quorum, an API server still answers reads from its cache, for as long as no kubelet restarts it. */
-function isApiWorking(context: DiagnosisContext): boolean {
-  return context.observation.api.known && !quorumLoss(context);
 }
 
 /** While the API works, an expired kubelet certificate alone is left to KubeletAuthRecovery. */

@@ -131,16 +131,28 @@ interface DataFault {
   evidence: Evidence[];
 }
 
+/** A diagnosis also has a detailed observation of etcd. The decision of a runbook may not. */
+type QuorumEvidence = Pick<DiagnosisContext, 'observation'> &
+  Partial<Pick<DiagnosisContext, 'members' | 'hasApiFailed'>>;
+
+/**
+ * Without quorum, an API server still reports its version and answers reads from its cache, for as long as no kubelet
+ * restarts it. Only a load balancer that checks `/readyz` hides such a server.
+ */
+export function isApiWorking(evidence: QuorumEvidence): boolean {
+  return evidence.observation.api.known && !quorumLoss(evidence);
+}
+
 /**
  * Returns the failed members if quorum is lost, or undefined if quorum may exist. A running member without a leader is
  * not failed, but it confirms that unreachable members are down. Evidence that etcd still commits (a read, an alarm,
  * a recently renewed Lease) rules out quorum loss.
  */
 export function quorumLoss({
-  members,
   observation,
+  members = observedMembers(observation),
   hasApiFailed,
-}: DiagnosisContext): ObservedMember[] | undefined {
+}: QuorumEvidence): ObservedMember[] | undefined {
   const [leaderless, others] = [members.filter(lacksLeader), members.filter((one) => !lacksLeader(one))];
   if (members.length === 1 && observation.masters.some(isEtcdBehindFirewall)) return undefined;
   const down = others.filter(({ health }) => (health.known ? !health.value.healthy : leaderless.length > 0));

@@ -17,7 +17,7 @@ import {
 } from '../../definition.ts';
 import { impactSummary } from '../../overview/impact.ts';
 import { isUnitStopped } from '../../programs.ts';
-import { dataFaultOf } from '../etcd/members.ts';
+import { dataFaultOf, isApiWorking } from '../etcd/members.ts';
 import { isKubeletCrashLooping } from './units.ts';
 
 /** A stopped or hung kubelet or container runtime. */
@@ -93,8 +93,8 @@ function needsRestart(
       commands: commandsFor(master, 'kubelet'),
     };
   // Every other repair needs the kubelet and the runtime.
-  const isNeeded =
-    priorFaultsOf(master, observation).cannotReport ?? ['lost', 'latent'].includes(observed.kubelet.standing);
+  const { cannotReport } = priorFaultsOf(master, observation, !isApiWorking(context));
+  const isNeeded = cannotReport ?? ['lost', 'latent'].includes(observed.kubelet.standing);
   const first = isNeeded && ({ repairFirst: true } as const);
   if (!canRestart(observed, context, explanation)) return { ...found, ...first, ...(fix && { fix }) };
   return { ...found, ...first, remedy: { runbook: 'KubeletRestart', target: master.name } };
@@ -108,18 +108,16 @@ function canRestart(
   const { master: target } = observed;
   const { observation, masters, members } = context;
   if (misconfiguration?.kind === 'unit-masked') return false;
+  const isApiDown = !isApiWorking(context);
   // ConfigurationRepair starts the units of all masters in one run, and waits for the control plane.
-  if (
-    misconfiguration &&
-    (isKubeletCrashLooping(observed) || (!observation.api.known && !members.some(dataFaultOf)))
-  )
+  if (misconfiguration && (isKubeletCrashLooping(observed) || (isApiDown && !members.some(dataFaultOf))))
     return false;
   const classes = masters.map(({ kubelet }) => kubelet);
   const others = checkOtherMasters({
     observation,
     target,
     classes,
-    priorFaults: priorFaultsOf(target, observation),
+    priorFaults: priorFaultsOf(target, observation, isApiDown),
   });
   return others?.reason !== 'OtherMasterUnhealthy' || isAnotherStarting(observation, target.name);
 }
