@@ -200,12 +200,22 @@ openshift::forget_etcd_manifest() { :; }
 
 openshift::replace_kubelet() { return 1; }
 
-openshift::prepare_kubelet_restart() { :; }
+# The API server uses every member, so it can work although the local one is down.
+openshift::_api_server_lacks_etcd() {
+    [[ $(curl -q -gsk --noproxy '*' -m 5 "$LOCAL_API_URL/readyz" || :) == *'[-]etcd failed'* ]]
+}
+
+# A new kubelet would wait for such an API server too.
+openshift::prepare_kubelet_restart() {
+    if openshift::_api_server_lacks_etcd; then
+        etcd::stop_api_server
+    fi
+}
 
 # A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
-# without the API never does so.
+# without the API never does so. Without a load balancer, it also waits minutes for an API server that has no etcd.
 openshift::ensure_etcd_starts() {
-    if grep -qE "$LOWERED_REVISION_LABEL" "$ETCD_MANIFEST"; then
+    if grep -qE "$LOWERED_REVISION_LABEL" "$ETCD_MANIFEST" || openshift::_api_server_lacks_etcd; then
         etcd::restart_kubelet_unless_started 30
     fi
 }
