@@ -66,27 +66,27 @@ describe('fencing, starting and unfencing etcd on a master', { concurrency: 4 },
   });
 });
 
+/** The API server gives `answers.first` to the first readiness probe, and `answers.later` afterwards. */
+async function callsWith(t: TestContext, answers: { first: string; later: string }) {
+  const master = preparedMaster(t);
+  await master.run(fence);
+  const labels = { 'io.kubernetes.pod.name': 'kube-apiserver-master-1' };
+  const apiServer = { id: 'api', metadata: { name: 'kube-apiserver' }, state: 'CONTAINER_RUNNING', labels };
+  master.write('fake/containers.json', JSON.stringify({ containers: [apiServer] }));
+  master.write('fake/readyz', answers.first);
+  master.write('fake/readyz-later', answers.later);
+  master.shell(`curl() {
+      [[ $* == *:6443/readyz ]] || { command curl "$@"; return; }
+      cat "$CPR_ROOT/fake/readyz"
+      cp "$CPR_ROOT/fake/readyz-later" "$CPR_ROOT/fake/readyz"
+    }`);
+  await master.run(start);
+  return master.calls().filter((call) => /^(crictl stop|systemctl restart)/.test(call));
+}
+
 describe('a kubelet that does not start the restored etcd', { concurrency: 3 }, () => {
   const lacksEtcd = '[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed';
   const restart = 'systemctl restart --no-block kubelet';
-
-  /** The API server gives `answers.first` to the first readiness probe, and `answers.later` afterwards. */
-  async function callsWith(t: TestContext, answers: { first: string; later: string }) {
-    const master = preparedMaster(t);
-    await master.run(fence);
-    const labels = { 'io.kubernetes.pod.name': 'kube-apiserver-master-1' };
-    const apiServer = { id: 'api', metadata: { name: 'kube-apiserver' }, state: 'CONTAINER_RUNNING', labels };
-    master.write('fake/containers.json', JSON.stringify({ containers: [apiServer] }));
-    master.write('fake/readyz', answers.first);
-    master.write('fake/readyz-later', answers.later);
-    master.shell(`curl() {
-        [[ $* == *:6443/readyz ]] || { command curl "$@"; return; }
-        cat "$CPR_ROOT/fake/readyz"
-        cp "$CPR_ROOT/fake/readyz-later" "$CPR_ROOT/fake/readyz"
-      }`);
-    await master.run(start);
-    return master.calls().filter((call) => /^(crictl stop|systemctl restart)/.test(call));
-  }
 
   it('is restarted after its API server is stopped, if that has no etcd', async (t) => {
     const calls = await callsWith(t, { first: lacksEtcd, later: lacksEtcd });
