@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import { openOpenShiftOutages } from '../support/rescue/openshift-outages.ts';
 import { approve } from '../support/rescue/rescue-lab.ts';
 import { exclusive, labs } from '../support/use-lab.ts';
@@ -23,7 +24,8 @@ test('a stopped kubelet is started before the restore, although the API server o
   await apply('etcd-all-corrupt');
   await apply('kubelet-stopped');
   const { stdout } = await ada.sh(`cpr diagnose ssh://${host()} -o json`);
-  assert.doesNotMatch(stdout, /"code": "ApiUnreachable"/);
+  const codes = JSON.parse(stdout).findings.map(({ code }: Finding) => code);
+  assert.ok(!codes.includes('ApiUnreachable'), 'the API server must still respond');
 
   const terminal = ada.start(`cpr rescue ${host()} --confirmation-wait 10s`);
   await approve(terminal, 'KubeletRestart');
