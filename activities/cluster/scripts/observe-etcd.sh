@@ -226,7 +226,7 @@ cpr::report certificates "$(
 print_log_tails() {
     local id code=0
     while read -r id; do
-        container::crictl 5 logs --tail 100 "$id" 2>&1 || code=1
+        container::print_log_end "$id" 100 || code=1
     done < <(awk -F'\t' '($1 == "etcd" && ++etcd <= 2) || ($1 == "etcd-ensure-env-vars" && !init++) { print $3 }' "$1")
     return $code
 }

@@ -105,6 +105,13 @@ container::exec_without_shell() {
     return "$code"
 }
 
+# Prints the end of a container's log, or crictl's error.
+# --tail counts records, and CRI-O can store the stack trace of a single panic in hundreds of them.
+# Arguments: ID LINES
+container::print_log_end() {
+    container::crictl 5 logs --tail 3000 "$1" 2>&1 | tail -n "$2"
+}
+
 # Removes exited containers, so that the kubelet replaces them at once.
 # The kubelet backs off for up to five minutes while it sees an exited container. Removing the container also removes
 # its log, so the last line is printed first. A container with a running instance is left alone.
@@ -117,7 +124,7 @@ container::clear_back_off() {
         | group_by(.key)[] | select(all(.state == "CONTAINER_EXITED")) | sort_by(.createdAt | tonumber) | .[].id' \
         --arg pattern "^($1)$") || return
     [ -n "$ids" ] || return 0
-    { container::crictl 5 logs --tail 50 "${ids##*$'\n'}" 2>&1 || :; } | cpr::last_error -
+    { container::print_log_end "${ids##*$'\n'}" 50 || :; } | cpr::last_error -
     for id in $ids; do
         container::crictl 15 rm "$id" >/dev/null || :
     done

@@ -4,6 +4,23 @@
 # The static pods of the control plane.
 COMPONENTS='etcd kube-apiserver kube-controller-manager kube-scheduler'
 
+# Filters container logs, so that each record is a whole line. The runtime tags a record with P if the line continues in
+# the next record of its stream. CRI-O does so whenever a program writes in pieces, as Go does with a panic.
+host::join_log_records() {
+    awk 'function flush(stream) { for (stream in line) print line[stream]; split("", line) }
+        /^==> / { flush() }
+        $2 !~ /^std(out|err)$/ || ($3 != "P" && !($2 in line)) { print; next }
+        !($2 in line) { line[$2] = $1 " " $2 " F " }
+        length(line[$2]) < 4000 { line[$2] = line[$2] substr($0, length($1 $2 $3) + 4) }
+        $3 != "P" { print line[$2]; delete line[$2] }
+        END { flush() }'
+}
+
+# Arguments: CONTAINER_LOG
+host::print_log_end() {
+    tail -n 3000 -- "$1" | host::join_log_records | tail -n 300 | cut -c 1-4000 | tail -c 131072
+}
+
 # Lists the newest instance of each container. An exited instance is inspected if it is the newest or its successor has
 # just started. Init containers, which exited long ago, are not.
 host::list_containers() {
@@ -32,7 +49,7 @@ host::list_containers() {
             container::crictl 2 inspect "$id" |
                 jq -c '.status | {id, exitCode, reason, message, finishedAt, logPath}' >"$WORK_DIR/exit.$id" || exit 0
             log=$(jq -r .logPath "$WORK_DIR/exit.$id")
-            tail -n 300 "$ROOT$log" | cut -c 1-4000 | tail -c 131072 >"$WORK_DIR/last.$id"
+            host::print_log_end "$ROOT$log" >"$WORK_DIR/last.$id"
         } 2>/dev/null &
     done
     wait
@@ -74,7 +91,7 @@ host::report_log_ends() {
     for name in $COMPONENTS; do
         host::find_newest_log newest "$name"
         if [ -n "$newest" ]; then
-            cpr::report "logEnd.${name//-/}" "$(tail -n 300 -- "$newest" | cut -c 1-4000 | tail -c 131072)"
+            cpr::report "logEnd.${name//-/}" "$(host::print_log_end "$newest")"
         fi
     done
 }
@@ -92,7 +109,7 @@ host::container_errors() {
     if [ ${#files[@]} = 0 ]; then
         return 0
     fi
-    { tail -vc 524288 -- "${files[@]}" || : >"$WORK_DIR/unread-logs"; } | awk '
+    { tail -vc 524288 -- "${files[@]}" || : >"$WORK_DIR/unread-logs"; } | host::join_log_records | awk '
         function flush(i) { for (i = (n > 400 ? n - 400 : 0); i < n; i++) print kept[i % 400]; n = 0 }
         /^==> / { flush(); print; next }
         $4 ~ /^([WEF][0-9]|[{]"level":"[wefp])/ || (more > 0 && /^[^ ]+ [a-z]+ [FP] (\t| >)/) {

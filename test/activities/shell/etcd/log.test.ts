@@ -94,6 +94,21 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
     });
   }
 
+  it('detects a panic that CRI-O stored in hundreds of pieces', async (t) => {
+    const frames = Array.from({ length: 60 }, () => ['P main.open', 'P (', 'P 0xc0001', 'F )']).flat();
+    const records = ['P panic: ', 'P page 23 already freed', 'F ', ...frames];
+    const { log } = await hostAfter(t, (on) =>
+      on.write('fake/logs/etcd-0', records.map((record) => `2026 stderr ${record}\n`).join('')),
+    );
+    assert.equal(log.dataCorrupt, 1);
+  });
+
+  it('ignores an error that is far from the end of the log', async (t) => {
+    const later = Array<string>(100).fill('{"level":"info","msg":"compacted"}');
+    const { log } = await hostAfter(t, (on) => writeLog(on, ['wal: crc mismatch', ...later]));
+    assert.equal(log.dataCorrupt, 0);
+  });
+
   it('blames the database only for errors in its own pages', async (t) => {
     const lines = [
       '{"level":"panic","msg":"failed to recover v3 backend from snapshot","error":"failed to find database snapshot file (snap: snapshot file doesn\'t exist)"}',
