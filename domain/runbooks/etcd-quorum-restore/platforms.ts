@@ -33,6 +33,8 @@ interface PlatformRestore {
   postconditions: (observation: Observation) => VerificationResult;
   describeJoin: (nodes: string) => string;
   controlPlaneContainers: string;
+  /** What can interrupt the API of a single master again after it has returned. */
+  laterDowntime: string[];
   risks: (hasPeers: boolean, restores: boolean) => { restarts?: string; remediation?: string };
   verifyMembers: {
     sentence: (count: string) => string;
@@ -77,6 +79,7 @@ const openshift: PlatformRestore = {
   },
   describeJoin: (nodes) => `the operator adds ${nodes}`,
   controlPlaneContainers: 'kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator',
+  laterDowntime: ['The operator may then restart etcd, which stops the API again for a few minutes.'],
   risks: (hasPeers, restores) => {
     if (!hasPeers) return { restarts: kubeletRestarts };
     const restarts =
@@ -135,6 +138,7 @@ const kubeadm: PlatformRestore = {
   postconditions: () => ({ proofs: [], missing: [] }),
   describeJoin: (nodes) => `add ${nodes}`,
   controlPlaneContainers: 'kube-apiserver, kube-controller-manager and kube-scheduler',
+  laterDowntime: [],
   risks: () => ({ restarts: kubeletRestarts }),
   verifyMembers: {
     sentence: (count) => `Verify that all ${count} members are healthy voters`,

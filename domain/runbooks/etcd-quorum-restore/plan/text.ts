@@ -1,6 +1,7 @@
 import { isIpAddress } from '../../../cluster/etcd/addresses.ts';
 import { listOf, timeText } from '../../../text.ts';
 import { progressText } from '../facts.ts';
+import { restoreOn } from '../platforms.ts';
 import { masterCount, type QuorumParameters, remainingAlarms, type Source } from './parameters.ts';
 
 export function sourceText({ way, node, path }: Source): string {
@@ -82,6 +83,7 @@ export function downtime(params: QuorumParameters): string[] {
     ? []
     : [
         'Downtime: this is the only master, so the API stays down until etcd and the API server have started, typically one to three minutes plus a minute or two per GiB of data. Running containers continue.',
+        ...restoreOn(params).laterDowntime,
       ];
 }
 

@@ -21,7 +21,9 @@ for (const [platform, inspect] of [
       plan.steps.map(({ id }) => id),
       ['prepare', 'note-loss', 'fence', 'restore', 'api', 'verify-serving', 'verify-platform'],
     );
-    assert.match(summaryOfQuorumPlan(plan).impact, /Downtime/);
+    const { impact } = summaryOfQuorumPlan(plan);
+    assert.match(impact, /Downtime/);
+    assert.equal(impact.includes('stops the API again'), platform === 'OpenShift');
     assert.doesNotMatch(JSON.stringify(plan), /three (healthy )?(voters|members)/);
     assert.equal(achievedBy(plan).owed, undefined);
   });
