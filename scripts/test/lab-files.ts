@@ -31,6 +31,7 @@ export async function runLabFiles(
     for (const { files } of suites) {
       await lab.down();
       for (const file of files) {
+        signal.throwIfAborted();
         const title = `[${results.length + 1}/${total}] ${file}`;
         const earlier = checkpoint.get(file);
         progress.say(earlier ? `${title}: passed in an earlier run` : title);

@@ -62,7 +62,11 @@ export async function retryOnce(
   const first = await attempt();
   if (first.failed.length === 0 || signal.aborted) return first;
   progress.say(`Retrying after a failure: ${first.failed.map(({ name }) => name).join('; ')}`);
-  const second = await attempt();
+  const second = await attempt().catch((error: unknown) => {
+    // An interrupted retry has no result, so the failure stands.
+    if (signal.aborted) return first;
+    throw error;
+  });
   if (second.failed.length > 0) return second;
   return { ...second, passed: Math.max(0, second.passed - first.failed.length), flaky: first.failed };
 }

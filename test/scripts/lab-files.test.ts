@@ -66,6 +66,13 @@ describe('lab test files', () => {
       assert.deepEqual(await runIn(root), ['down a down', '4 passed, 0 failed, 0 flaky']);
     });
 
+  it('report a failure whose retry is interrupted', async (t) => {
+    assert.deepEqual(await runIn(checkout(t), { b: ['fail', 'interrupt'] }), [
+      'down a b down b down',
+      '1 passed, 1 failed, 0 flaky',
+    ]);
+  });
+
   it('resume at the interrupted file, and still report an earlier flaky test', async (t) => {
     const root = checkout(t);
     assert.deepEqual(await runIn(root, { a: ['fail'], c: ['interrupt'] }), [
