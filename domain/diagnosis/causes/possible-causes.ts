@@ -57,6 +57,8 @@ const specialCauses: Partial<Record<FindingCode, FindingCode[]>> = {
   // etcd.
   EtcdAddressesUnreached: ['MastersMoved'],
   EtcdDataUnreadable: ['MasterReset'],
+  // A renamed machine refuses every inspection of its etcd member, so its name must be repaired before a restore.
+  EtcdQuorumLost: ['NodeNameChanged'],
   EtcdNoLeader: ['EtcdDiskSlow', 'ConnectionFailing'],
   EtcdMemberAddressChanged: ['EtcdSplit', 'MastersMoved'],
   EtcdMemberDataLost: hidesMember,

@@ -62,6 +62,11 @@ const rebootedAsAnother: Change = (on) => {
       lastExit: { code: 255, reason: 'Unknown', at: observedAt },
     });
 };
+const bootingAsAnother: Change = (on) => {
+  on.reboot();
+  rebootedAsAnother(on);
+  on.config.files = { '/var/lib/kubelet/kubeadm-flags.env': 'f1' };
+};
 const failingAsAnother: Change = (on) => {
   rebootedAsAnother(on);
   on.host.health['kube-scheduler'] = { healthy: false, detail: 'connection refused' };
@@ -131,6 +136,24 @@ const cases: [when: string, masters: Change[], causes: string, runbook?: string]
     [moved, healthy, healthy],
     'EtcdMemberAddressChanged on master-0',
     'AddressChange',
+  ],
+  [
+    'the only master is booting under another name',
+    [bootingAsAnother],
+    'NodeNameChanged on master-0',
+    'ConfigurationRepair',
+  ],
+  [
+    'all masters are booting under other names',
+    [bootingAsAnother, bootingAsAnother, bootingAsAnother],
+    'NodeNameChanged on master-0, NodeNameChanged on master-1, NodeNameChanged on master-2',
+    'ConfigurationRepair',
+  ],
+  [
+    'one member is corrupt, and another master is booting under another name',
+    [corrupt, bootingAsAnother, healthy],
+    'NodeNameChanged on master-1',
+    'ConfigurationRepair',
   ],
   ['a host key changed', [newKey, healthy, healthy], 'HostKeyRejected on master-0'],
   ['a hostname changed', [renamed], 'NodeNameChanged on master-0'],

@@ -41,6 +41,9 @@ export function observeOutage(...changes: ((master: BreakableMaster) => unknown)
     changes[index]!(one);
     if (!one.config.hasState) knownValue(etcdMaster(etcd, name).host).data.state = 'missing';
     if (one.isCorrupt) knownValue(etcdMaster(etcd, name).host).log.dataCorrupt = 1;
+    // Only the scripts of the first observation accept a renamed machine.
+    if ((one.config.nodeName ?? name) !== name)
+      etcdMaster(etcd, name).host = unknown('it has another name', '', 'PreconditionFailed');
   }
   const healthy = (part: 'etcd' | 'apiServer') =>
     observation.masters.filter((one) => valueOf(one[part])?.healthy !== false).length;
