@@ -19,7 +19,7 @@ export const quorumRefusals = {
   },
   QuorumElsewhere: {
     nextStep:
-      'Do not restore. Fix the network between the masters; the partitioned member then catches up automatically.',
+      'Do not restore. If the masters cannot reach each other, fix the network; the isolated member then catches up automatically. Otherwise, run `cpr diagnose`.',
     onSingleMaster:
       'Do not restore. Check SSH access to the master, and that clusters.yaml is complete and has the right address.',
     reobserve: 'always',

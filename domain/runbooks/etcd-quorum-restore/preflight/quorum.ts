@@ -18,15 +18,15 @@ import type { QuorumPreflightFailure } from '../refusals.ts';
 
 export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailure | undefined {
   const led = mastersWhere(inspection, ({ answer }) => answer?.hasLeader);
+  const unreachable = unreachableMasters(inspection);
+  const withQuorum = unreachable.length > 0 ? 'the unreachable members have quorum' : 'quorum is not lost';
   const [state, conclusion] =
     inspection.masters.length === 1
       ? ['no restore is needed', 'it is running']
-      : ['quorum is not lost', 'the unreachable members have quorum'];
+      : ['quorum is not lost', withQuorum];
   if (led.length > 0) return ['EtcdHasQuorum', `${state}: etcd on ${listOf(led)} has a leader`];
   if (inspection.apiReads) return ['QuorumElsewhere', `the API can still read from etcd, so ${conclusion}`];
-  const unread = inspection.masters.filter(
-    ({ name, seen }) => !seen.known && !unreachableMasters(inspection).includes(name),
-  );
+  const unread = inspection.masters.filter(({ name, seen }) => !seen.known && !unreachable.includes(name));
   if (unread.length === 0) return undefined;
   return [
     'EvidenceIncomplete',

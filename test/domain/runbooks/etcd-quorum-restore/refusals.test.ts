@@ -231,6 +231,13 @@ for (const [reason, some] of Object.entries(cases))
       assert.ok(verdict.evidence.length > 0);
     });
 
+test('an API that reads from etcd is attributed to unreachable members only if there are any', () => {
+  const becauseOf = (...fates: MasterState[]) =>
+    decideQuorum({ ...inspected(...fates), apiReads: true }).because;
+  assert.match(becauseOf('runs', 'off', 'off'), /unreachable/);
+  assert.match(becauseOf('stopped', 'stopped', 'stopped'), /so quorum is not lost/);
+});
+
 test('every refusal has a case', () => {
   assert.deepEqual(
     Object.keys(quorumRefusals).filter((reason) => !(reason in cases)),
