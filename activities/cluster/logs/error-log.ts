@@ -17,6 +17,8 @@ const MAX_LINES = 20;
 const MAX_TIMES = 500;
 const MAX_REPORTED = 6;
 const warningOrWorse = /^(?:[WEF]\d{4} |\{"level":"[wefp]|time="[^"]*" level=[wefp])/;
+/** etcd logs this for each request to its gateway, through which cpr itself queries it. */
+const causedByProbe = 'ignoring common name in gRPC-gateway proxy request';
 
 export function createErrorLog(program: Program): ErrorLog {
   return { program, statements: new Map() };
@@ -32,7 +34,7 @@ export function recordError(log: ErrorLog, time: string, text: string): void {
     return;
   }
   finishEntry(log);
-  if (!warningOrWorse.test(text)) return;
+  if (!warningOrWorse.test(text) || text.includes(causedByProbe)) return;
   if (text.endsWith('=<')) log.unfinished = { time: detached(time), lines: [detached(text)] };
   else recordEntry(log, time, text);
 }

@@ -119,6 +119,16 @@ describe('the recent errors of a log', () => {
     assert.match(recentErrors(log, { fromMs: 0, untilMs: 1000 })[0]!.message, /a\.test/);
   });
 
+  it('omit the warning that etcd logs for each request of cpr', () => {
+    const [log, at] = [createErrorLog('etcd'), new Date(0).toISOString()];
+    for (const msg of ['slow fdatasync', 'ignoring common name in gRPC-gateway proxy request'])
+      recordError(log, at, JSON.stringify({ level: 'warn', ts: at, caller: `${msg.length}.go:1`, msg }));
+    assert.deepEqual(
+      recentErrors(log, { fromMs: 0, untilMs: 1000 }).map(({ message }) => message),
+      ['slow fdatasync'],
+    );
+  });
+
   it('merge the lines of one statement, within the window', () => {
     const errors = errorsAt(30, [...retries, [27, klog('I', 'fine', 'other.go:1')]]);
     assert.deepEqual(
