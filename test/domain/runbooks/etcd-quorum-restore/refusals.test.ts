@@ -231,11 +231,11 @@ for (const [reason, some] of Object.entries(cases))
       assert.ok(verdict.evidence.length > 0);
     });
 
+const whileApiReads = (...fates: MasterState[]) => decideQuorum({ ...inspected(...fates), apiReads: true });
+
 test('an API that reads from etcd is attributed to unreachable members only if there are any', () => {
-  const becauseOf = (...fates: MasterState[]) =>
-    decideQuorum({ ...inspected(...fates), apiReads: true }).because;
-  assert.match(becauseOf('runs', 'off', 'off'), /unreachable/);
-  assert.match(becauseOf('stopped', 'stopped', 'stopped'), /so quorum is not lost/);
+  assert.match(whileApiReads('runs', 'off', 'off').because, /unreachable/);
+  assert.match(whileApiReads('stopped', 'stopped', 'stopped').because, /so quorum is not lost/);
 });
 
 test('every refusal has a case', () => {
