@@ -10,7 +10,13 @@ done
 cpr::report startsMs "$(($(clock::milliseconds) - began))"
 
 node::read_kubelet_settings
-cpr::report name "$ACTUAL_NODE_NAME"
+# Under a changed hostname, a repair would wait for a Node that does not exist.
+member_name=${ETCD_FLAGS[name]:-}
+if NODE=$member_name node::is_renamed; then
+    cpr::report name "$member_name"
+else
+    cpr::report name "$ACTUAL_NODE_NAME"
+fi
 cpr::report subject "$(platform::print_kubelet_certificate | openssl x509 -noout -subject || :)"
 if [ -e "$API_MANIFEST" ] || [ -e "$ETCD_MANIFEST" ] || { [ -e "$MEMBER_DIR" ] && [ -e "$ROOT$1" ]; }; then
     cpr::report role master

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { parseCredential } from '../../../client/rescue/discovery/credential.ts';
 import type { Discovery } from '../../../client/rescue/discovery/discover.ts';
@@ -112,6 +113,23 @@ describe('discovery without the API', () => {
     );
     assert.deepEqual(Object.keys((await network.discover(0)).masters), ['master-0']);
   });
+
+  for (const [owner, name] of [
+    ['master-2', 'master-2'],
+    ['master-1', 'renamed'],
+  ])
+    it(`names a master ${name} if its database is unreadable and its certificate is that of ${owner}`, async (t) => {
+      const network = fakeNetwork(t);
+      const node = network.master(0, { name: 'renamed' });
+      const { pem } = await certificate(`O=system:nodes, CN=system:node:${owner}`);
+      const manifest = new URL('../../activities/support/kubeadm/etcd.yaml', import.meta.url);
+      node.unit({ Environment: '' });
+      node.write('proc/sys/kernel/hostname', 'renamed\n');
+      node.write('var/lib/kubelet/pki/kubelet-client-current.pem', pem);
+      node.write('etc/kubernetes/manifests/etcd.yaml', readFileSync(manifest));
+      node.write('var/lib/etcd/member/snap/db', 'damaged');
+      assert.equal((await network.discover(0)).first.name, name);
+    });
 
   it('never passes an option or shell syntax from the cluster to ssh', async (t) => {
     const network = fakeNetwork(t);
