@@ -20,8 +20,8 @@ function chunksOf(bytes: Buffer, size: number): Buffer[] {
   );
 }
 
-async function roundTrip(key: string, plain: Buffer, size: number): Promise<Buffer> {
-  const encryption = await startEncryption(await identityToRecipient(key));
+async function roundTrip(key: string, plain: Buffer, size: number, keys = [key]): Promise<Buffer> {
+  const encryption = await startEncryption(...(await Promise.all(keys.map(identityToRecipient))));
   const parts = [
     ...chunksOf(plain, size).flatMap((chunk) => encryption.update(chunk)),
     ...encryption.final(),
@@ -46,6 +46,12 @@ describe('encryption', () => {
   it('works with a post-quantum key', async () => {
     const plain = randomBytes(70_000);
     assert.deepEqual(await roundTrip(await generateHybridIdentity(), plain, 5000), plain);
+  });
+
+  it('works with an ordinary key and a post-quantum key together, which an inventory may list', async () => {
+    const plain = randomBytes(100);
+    const keys = [identity, await generateHybridIdentity()];
+    for (const key of keys) assert.deepEqual(await roundTrip(key, plain, 100, keys), plain);
   });
 });
 
