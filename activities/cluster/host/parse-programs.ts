@@ -55,7 +55,7 @@ export function parsePrograms(values: Values, units: HostState['units']): Progra
     ...(values['unreadLogs'] !== undefined && { hasUnreadLogs: true }),
     ...(listed === undefined
       ? { fatalErrors: parseFatalErrors(values) }
-      : { containers: linesOf(listed).map((line) => withLoggedError(parseContainer(line, exits), logs)) }),
+      : { containers: linesOf(listed).map((line) => parseContainer(line, exits)) }),
     errors: [...logs.map(errorLogOf), ...unitLogsIn(values['journal'] ?? '')].flatMap(errorsIn),
   };
 }
@@ -96,15 +96,6 @@ function parseContainer(line: string, exits: Map<string, Exit>): ContainerState 
     ...(running && { startedAt: isoTime(created * 1000, 'containers') }),
     ...(lastExit && { lastExit }),
   };
-}
-
-/** The kubelet deletes a container's log when its successor exits, which may happen during the observation. */
-function withLoggedError(container: ContainerState, logs: ComponentLog[]): ContainerState {
-  const { name, lastExit } = container;
-  if (!lastExit || lastExit.code === 0 || lastExit.error !== undefined) return container;
-  const lines = logs.find(({ component }) => component === name)?.lines ?? [];
-  const error = fatalErrorIn(lines.map(({ text }) => text));
-  return error === undefined ? container : { ...container, lastExit: { ...lastExit, error } };
 }
 
 const exitSchema = z.object({

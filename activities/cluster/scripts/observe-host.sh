@@ -24,7 +24,7 @@ if [ "$MODE" = files ]; then
 fi
 
 # Runs in the background, so that a hung container runtime delays nothing else.
-host::list_containers &
+host::read_containers &
 probes::run_all &
 probing=$!
 

@@ -21,10 +21,20 @@ host::print_log_end() {
     tail -n 3000 -- "$1" | host::join_log_records | tail -n 300 | cut -c 1-4000 | tail -c 131072
 }
 
-# Lists the newest instance of each container. An exited instance is inspected if it is the newest or its successor has
-# just started. Init containers, which exited long ago, are not.
+# Reads the state of the containers, and why they exited.
+# The kubelet deletes an exited instance and its log when the next one exits, which may happen between the two reads.
+# That next instance then stays for the ten seconds or more of the back-off, so one more attempt is enough.
+host::read_containers() {
+    for _ in 1 2; do
+        if ! host::list_containers || host::inspect_exits; then
+            return 0
+        fi
+    done
+}
+
+# Lists the newest instance of each container. An exited instance is marked for inspection if it is the newest or its
+# successor has just started. Init containers, which exited long ago, are not.
 host::list_containers() {
-    local ids id log
     container::list 3 containers 'map({id, state, created: (.createdAt | tonumber / 1e9), name: .metadata.name,
             restarts: (.annotations["io.kubernetes.container.restartCount"] // .metadata.attempt // 0 | tonumber),
             pod: (.labels["io.kubernetes.pod.name"] // ""), namespace: .labels["io.kubernetes.pod.namespace"]}
@@ -36,26 +46,35 @@ host::list_containers() {
             then .exited = ($all | map(select(.state == "CONTAINER_EXITED"))[0].id) else . end' \
         --arg node "$NODE" --arg components "$COMPONENTS" >"$WORK_DIR/containers" 2>"$WORK_DIR/containers.error" || {
         rm "$WORK_DIR/containers"
-        return
+        return 1
     }
-    file::read "$WORK_DIR/containers"
-    ids=''
-    while [[ $FILE_TEXT =~ \"exited\":\"([A-Za-z0-9-]+)\"(.*) ]]; do
-        ids+=" ${BASH_REMATCH[1]}"
-        FILE_TEXT=${BASH_REMATCH[2]}
-    done
-    for id in $ids; do
-        {
-            container::crictl 2 inspect "$id" |
-                jq -c '.status | {id, exitCode, reason, message, finishedAt, logPath}' >"$WORK_DIR/exit.$id" || exit 0
-            log=$(jq -r .logPath "$WORK_DIR/exit.$id")
-            host::print_log_end "$ROOT$log" >"$WORK_DIR/last.$id"
-        } 2>/dev/null &
-    done
-    wait
 }
 
-# Reports what host::list_containers found.
+# Inspects the exited instances that host::list_containers marked. Fails if one of them or its log could not be read.
+host::inspect_exits() {
+    local pid pids=() code=0
+    file::read "$WORK_DIR/containers"
+    while [[ $FILE_TEXT =~ \"exited\":\"([A-Za-z0-9-]+)\"(.*) ]]; do
+        FILE_TEXT=${BASH_REMATCH[2]}
+        host::inspect_exit "${BASH_REMATCH[1]}" 2>/dev/null &
+        pids+=($!)
+    done
+    for pid in ${pids[@]+"${pids[@]}"}; do
+        wait "$pid" || code=1
+    done
+    return "$code"
+}
+
+# Arguments: CONTAINER_ID
+host::inspect_exit() {
+    local log
+    container::crictl 2 inspect "$1" |
+        jq -c '.status | {id, exitCode, reason, message, finishedAt, logPath}' >"$WORK_DIR/exit.$1" || return
+    log=$(jq -r .logPath "$WORK_DIR/exit.$1")
+    host::print_log_end "$ROOT$log" >"$WORK_DIR/last.$1"
+}
+
+# Reports what host::read_containers found.
 host::report_containers() {
     local file number=0
     if [ ! -e "$WORK_DIR/containers" ]; then

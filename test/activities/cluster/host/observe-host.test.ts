@@ -153,6 +153,28 @@ describe('observing a host', { concurrency: 4 }, () => {
     );
   });
 
+  for (const [deleted, inspectable] of Object.entries({
+    'a container': [4],
+    'the log of a container': [3, 4],
+  }))
+    it(`reports the next exit if the kubelet deletes ${deleted} during the observation`, async (t) => {
+      const node = fakeNode(t);
+      for (const [file, attempt] of Object.entries({ containers: 3, 'next-containers': 4 })) {
+        const containers = [exited(`c${attempt}`, 'kube-apiserver-master-1', attempt)];
+        node.write(`fake/${file}.json`, JSON.stringify({ containers }));
+      }
+      for (const attempt of inspectable) {
+        const status = { id: `c${attempt}`, exitCode: 1, logPath: `/var/log/${attempt}.log` };
+        node.write(`fake/inspect/c${attempt}`, JSON.stringify({ status }));
+      }
+      node.write('var/log/4.log', '2025-03-04T09:58:00.1Z stderr F Error: unknown flag: --x\n');
+      const { programs } = await observe(node, t.signal);
+      assert.deepEqual(
+        programs.containers?.map(({ restarts, lastExit }) => [restarts, lastExit?.error]),
+        [[4, 'Error: unknown flag: --x']],
+      );
+    });
+
   it('reports the rest if the container runtime is down, including the error of a failed unit', async (t) => {
     const node = fakeNode(t);
     node.write('fake/runtime', 'refused');
