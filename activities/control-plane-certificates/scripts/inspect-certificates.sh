@@ -40,9 +40,11 @@ if [ "${2:-}" != health ]; then
     done
     cpr::report images "$images"
     cpr::report freeBytes "$(file::free_bytes "$ROOT/var/lib")"
+    # The mounts get a second attempt, because the kubelet deletes a crashed container when the next one exits.
     if created=$(container::list 8 containers \
         '.[] | select(.state == "CONTAINER_RUNNING") | "\(.labels["io.kubernetes.pod.name"]) \(.createdAt)"') &&
-        mounted_certificates=$(renewal::print_mounted_certificates); then
+        { mounted_certificates=$(renewal::print_mounted_certificates) ||
+            mounted_certificates=$(renewal::print_mounted_certificates); }; then
         cpr::report created "$created"
         cpr::report mounts "$mounted_certificates"
     else

@@ -64,6 +64,14 @@ describe('a renewal', { concurrency: 4 }, () => {
     assert.ok((await inspect(on)).runtimeError);
   });
 
+  it('finds the mounts of a container that the kubelet replaces during the inspection', async (t) => {
+    const on = withOtherPods(t);
+    const containers = on.read('fake/containers.json');
+    on.write('fake/next-containers.json', containers);
+    on.write('fake/containers.json', containers.replace('old-crashed', 'deleted'));
+    assert.equal((await inspect(on)).mounts?.length, 2);
+  });
+
   it('restarts and verifies them, once the other masters are healthy', async (t) => {
     const on = withOtherPods(t);
     fakeCommand(on, 'openssl', 'exit 1');
