@@ -59,7 +59,7 @@ host::inspect_exits() {
         host::inspect_exit "${BASH_REMATCH[1]}" 2>/dev/null &
         pids+=($!)
     done
-    for pid in ${pids[@]+"${pids[@]}"}; do
+    for pid in "${pids[@]}"; do
         wait "$pid" || code=1
     done
     return "$code"
