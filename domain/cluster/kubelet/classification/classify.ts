@@ -59,22 +59,25 @@ function assess(observed: ObservedKubelet): Assessment {
     );
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
-  const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, earliestOwnRenewal(observed));
+  const authenticates = provesAuthentication(node.leaseRenewedAt, observed);
   const foreign = foreignIdentity(observed, authenticates);
   if (foreign) return foreign;
   if (!authenticates) return hostFault(observed) ?? authenticationFault(observed);
   return latentFault(observed) ?? leftoverAdmin(observed) ?? hungFault(observed) ?? servingFault(observed);
 }
 
-/** The time from which a renewal of the Lease shows that the running process authenticates. */
-function earliestOwnRenewal(observed: ObservedKubelet): string | undefined {
-  const { unit, identity } = observed.kubelet;
+/** Whether this renewal of the Lease shows that the kubelet authenticates. It may come from the previous process. */
+function provesAuthentication(renewedAt: string | undefined, observed: ObservedKubelet): boolean {
+  const { unit, identity, nodeTime } = observed.kubelet;
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
-  if (clientFileFault(observed) === undefined && foreignSubject(observed) === undefined) return undefined;
-  const isFailing = identity.accepted === 'rejected' || unit.subState === 'auto-restart';
-  if (unit.startedAt === undefined || !isFailing) return unit.startedAt;
+  if (clientFileFault(observed) === undefined && foreignSubject(observed) === undefined)
+    return isLeaseFresh(renewedAt, nodeTime);
+  // The previous process has exited, and the next one has not finished starting.
+  if (unit.activeState === 'activating') return false;
+  if (unit.startedAt === undefined || identity.accepted !== 'rejected')
+    return isLeaseFresh(renewedAt, nodeTime, unit.startedAt);
   // systemd omits the fraction of a second, in which the previous process may still have renewed the Lease.
-  return new Date(Date.parse(unit.startedAt) + 1000).toISOString();
+  return isLeaseFresh(renewedAt, nodeTime, new Date(Date.parse(unit.startedAt) + 1000).toISOString());
 }
 
 /**

@@ -48,3 +48,24 @@ test('a renewal within the second of the start does not show that a crash-loopin
   const found = classify(masterOf(observation, 'master-1'), observation);
   assert.deepEqual([found.standing, found.class], ['lost', 'bootstrapRejected']);
 });
+
+for (const [subState, startedAt] of [
+  ['auto-restart', secondsAfter(observedAt, -3600)],
+  // systemd clears the start time until it runs the next process.
+  ['start-pre', undefined],
+  ['start', secondsAfter(observedAt, -3)],
+] as const) {
+  test(`a kubelet with a corrupt certificate does not work while its unit is in ${subState}`, () => {
+    const observation = healthyObservation();
+    const kubelet = kubeletOf(observation, 'master-1');
+    const { node } = masterOf(observation, 'master-1');
+    assert.ok(node.known);
+    kubelet.clientCertificate = { state: 'corrupt' };
+    kubelet.clientFiles = [];
+    kubelet.identity = { accepted: 'unknown', detail: 'no client certificate' };
+    Object.assign(kubelet.unit, { activeState: 'activating', subState, startedAt });
+    node.value.leaseRenewedAt = secondsAfter(observedAt, -2.97);
+    const found = classify(masterOf(observation, 'master-1'), observation);
+    assert.deepEqual([found.standing, found.class], ['lost', 'certificateCorrupt']);
+  });
+}
