@@ -87,8 +87,10 @@ function canRequestCertificate({ clientCertificate, nodeTime }: KubeletEvidence,
 }
 
 function isStarting({ unit, nodeTime }: KubeletEvidence): boolean {
+  // systemd reports no start time while it runs the unit's ExecStartPre commands.
+  if (unit.startedAt === undefined) return unit.activeState === 'activating';
   const isRunning = unit.activeState === 'active' || unit.activeState === 'activating';
-  return isRunning && Date.parse(nodeTime) - Date.parse(unit.startedAt ?? '') < STARTUP_MS;
+  return isRunning && Date.parse(nodeTime) - Date.parse(unit.startedAt) < STARTUP_MS;
 }
 
 /**

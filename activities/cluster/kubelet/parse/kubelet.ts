@@ -144,7 +144,7 @@ export function parseUnit(text: string): KubeletUnit {
   };
 }
 
-/** Converts `Sun 2026-11-22 20:31:08 UTC` to ISO 8601. Undefined for a unit that has never started. */
+/** Converts `Sun 2026-11-22 20:31:08 UTC` to ISO 8601. Undefined until the unit's main process has started. */
 export function parseSystemdTime(text: string): string | undefined {
   const [, day, clock] = /^\w{3} (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(text.trim()) ?? [];
   return day === undefined ? undefined : time(`${day}T${clock}Z`, 'unit');

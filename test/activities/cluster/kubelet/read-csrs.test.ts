@@ -70,11 +70,11 @@ describe('the CSR of the running kubelet', { concurrency: 4 }, () => {
   });
 });
 
-/** The node's output for a kubelet that started `ageSeconds` ago. */
-function kubeletIn(state: string, ageSeconds: number, change: Record<string, string> = {}) {
+/** The node's output for a kubelet that started `ageSeconds` ago, or that has no start time. */
+function kubeletIn(state: string, ageSeconds?: number, change: Record<string, string> = {}) {
   const now = Date.now();
   const [activeState, subState] = state.split('/');
-  const started = systemd(now - ageSeconds * 1000);
+  const started = ageSeconds === undefined ? '' : systemd(now - ageSeconds * 1000);
   const unit = `ActiveState=${activeState}\nSubState=${subState}\nExecMainStartTimestamp=${started}`;
   return healthyOutput({ nodeTime: new Date(now).toISOString(), unit, ...change });
 }
@@ -96,6 +96,7 @@ describe('the CSRs that exist before a restart', { concurrency: 4 }, () => {
     const recorded = await record(cluster, [
       async () => exited,
       async () => exited,
+      async () => kubeletIn('activating/start-pre'),
       async () => kubeletIn('active/running', 0),
       async () => {
         await addCsr(cluster, 'first', 0);
