@@ -60,7 +60,7 @@ for (const [subState, startedAt] of [
     const kubelet = kubeletOf(observation, 'master-1');
     const { node } = masterOf(observation, 'master-1');
     assert.ok(node.known);
-    kubelet.clientCertificate = { state: 'corrupt' };
+    kubelet.clientCertificate = { state: 'corrupt', detail: 'the file is empty' };
     kubelet.clientFiles = [];
     kubelet.identity = { accepted: 'unknown', detail: 'no client certificate' };
     Object.assign(kubelet.unit, { activeState: 'activating', subState, startedAt });
