@@ -42,8 +42,10 @@ function logFacts({ journal, apiFaults }: Pick<KubeletEvidence, 'journal' | 'api
 function nodeFacts(kubelet: KubeletEvidence): string[] {
   const { unit, nodeTime, healthz, runtime, issuer } = kubelet;
   const paths = pathsOf(kubelet);
+  // systemd also reports none while it runs ExecStartPre before a restart.
+  const started = unit.startedAt === undefined ? 'no start time' : `started ${unit.startedAt}`;
   return [
-    `kubelet.service: ${unit.activeState}/${unit.subState}, started ${unit.startedAt ?? 'never'}, restarts ${unit.restarts}, node time ${nodeTime}`,
+    `kubelet.service: ${unit.activeState}/${unit.subState}, ${started}, restarts ${unit.restarts}, node time ${nodeTime}`,
     `client certificate ${paths.clientCertificate}: ${certificateFact(kubelet)}`,
     `bootstrap credential ${paths.bootstrap}: ${bootstrapFact(kubelet)}`,
     ...(issuer ? [`kubeconfig ${paths.kubeconfig}: ${kubeconfigFact(kubelet)}`, issuerFact(issuer)] : []),

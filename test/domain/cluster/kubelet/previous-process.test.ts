@@ -69,3 +69,16 @@ for (const [subState, startedAt] of [
     assert.deepEqual([found.standing, found.class], ['lost', 'certificateCorrupt']);
   });
 }
+
+test('the evidence does not claim that a restarting kubelet has never started', () => {
+  const observation = healthyObservation();
+  const { unit } = kubeletOf(observation, 'master-1');
+  Object.assign(unit, {
+    activeState: 'activating',
+    subState: 'start-pre',
+    startedAt: undefined,
+    restarts: 7,
+  });
+  const { evidence } = classify(masterOf(observation, 'master-1'), observation);
+  assert.match(evidence.map(({ fact }) => fact).join(), /activating\/start-pre, no start time, restarts 7/);
+});
