@@ -1,15 +1,11 @@
 import { isIP } from 'node:net';
 import { messageOf } from '../../../activities/common/failure.ts';
-import { clientFor } from '../../../activities/connections/api/kubernetes.ts';
-import { internalAddress } from '../../../activities/connections/objects/node-address.ts';
-import type { NodeObject } from '../../../activities/connections/objects/objects.ts';
-import { isHostName } from '../../../domain/cluster/master-entry.ts';
 import { type Managed, managerOf } from '../../../domain/platform/cluster-api.ts';
 import { RescueError } from '../error.ts';
 import { logIn, type LoginContext } from '../ssh/login.ts';
 import { labelOf, type Route } from '../ssh/routes.ts';
-import { targetThrough } from './credential.ts';
-import { bestCredential, inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
+import { inspectMachine, isNode, type Machine, type NodeAddress } from './machine.ts';
+import { addressOfNode, listMasterNodes } from './master-nodes.ts';
 import {
   distinct,
   listedMasters,
@@ -32,9 +28,6 @@ export interface Discovery extends Managed {
   /** What the person should know about this list. */
   warnings: string[];
 }
-
-const API_TIMEOUT_MS = 2000;
-const roles = ['control-plane', 'master', 'arbiter'];
 
 /**
  * Finds all masters, starting from one or more of them. `recall` returns the masters that an interrupted
@@ -168,27 +161,4 @@ function candidates(reached: Machine[], registered: NodeAddress[], tried: Set<st
   return [...listed, ...former, ...(listed.length < 3 ? possible : [])].filter(
     (node) => !reached.some((machine) => isNode(machine, node)),
   );
-}
-
-/**
- * Returns an empty list if the API is down, which is common in a rescue. Reads from the API server's cache,
- * which responds even without etcd.
- */
-async function listMasterNodes(machines: Machine[], signal: AbortSignal): Promise<NodeObject[]> {
-  const best = bestCredential(machines);
-  if (!best) return [];
-  const target = targetThrough(best.login, best.credential);
-  // The three calls are faster on one connection than with an ssh process each.
-  target.agent.maxSockets = 1;
-  using api = clientFor(target, { signal, timeoutMs: API_TIMEOUT_MS });
-  const list = async (role: string) => {
-    const query = { labelSelector: `node-role.kubernetes.io/${role}`, resourceVersion: '0' };
-    return (await api.get<{ items: NodeObject[] }>('/api/v1/nodes', query)).items;
-  };
-  return (await Promise.all(roles.map(list)).catch(() => [])).flat();
-}
-
-function addressOfNode(node: NodeObject): NodeAddress[] {
-  const [name = '', address] = [node.metadata?.name, internalAddress(node)];
-  return address !== undefined && isHostName(name) ? [{ name, address }] : [];
 }

@@ -46,11 +46,14 @@ export async function fakeApi(
     trusted = true,
     serving = serverCertificate(),
     tokens = [apiToken],
+    acceptsAnyone = false,
     upgrade,
   }: {
     trusted?: boolean;
     /** Accepted tokens; the kubeconfig contains the first. */
     tokens?: string[];
+    /** For a client that has a certificate instead of a token. */
+    acceptsAnyone?: boolean;
     serving?: Promise<KeyedCertificate>;
     /** Handles WebSocket upgrade requests. */
     upgrade?: (request: IncomingMessage, socket: Duplex) => void;
@@ -59,7 +62,8 @@ export async function fakeApi(
   const { pem, key } = await serving;
   const calls: FakeCall[] = [];
   const server = createServer({ cert: pem, key }, (request, response) => {
-    void serve(request, response, calls, tokens, answer);
+    const hasToken = tokens.some((token) => request.headers.authorization === `Bearer ${token}`);
+    void serve(request, response, calls, acceptsAnyone || hasToken ? answer : unauthorized);
   });
   let connections = 0;
   server.on('secureConnection', () => (connections += 1));
@@ -92,11 +96,12 @@ function writeKubeconfig(directory: string, server: string, ca: string, token = 
   return file;
 }
 
+const unauthorized = () => refused(401, 'Unauthorized');
+
 async function serve(
   request: IncomingMessage,
   response: ServerResponse,
   calls: FakeCall[],
-  tokens: string[],
   answer: (call: FakeCall) => FakeResponse,
 ): Promise<void> {
   const chunks: Buffer[] = [];
@@ -107,9 +112,7 @@ async function serve(
   const asTable = request.headers.accept?.includes('as=Table') ?? false;
   const call = { method: request.method ?? '', path: url.pathname, query: url.searchParams, asTable, body };
   calls.push(call);
-  const reply = tokens.some((token) => request.headers.authorization === `Bearer ${token}`)
-    ? answer(call)
-    : { status: 401, body: status(401, 'Unauthorized') };
+  const reply = answer(call);
   if (reply === 'hang') return;
   if (reply === 'cut') return void request.socket.destroy();
   send(response, reply);
