@@ -68,28 +68,18 @@ export async function discover(
       warnings.push(`${node.name ?? 'A possible master'}: ${describeLoginFailure(error)}`);
   if (listed.some((node) => !reached.some((machine) => isNode(machine, node))))
     warnings.push('If a missing master has a new address, add that address to the command line.');
-  if (listed.length === 0)
-    warnings.push(
-      "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
-    );
   const unlisted = unlistedMasters(
     listed,
     down,
     [...failures.keys()].filter(({ address }) => !first.externalEtcd.includes(address)),
   );
+  const masters = mastersOf(reached, distinct([...listed, ...unlisted]));
+  if (registered.length === 0) warnings.push(...describeIncompleteList(listed, Object.keys(masters).length));
   warnings.push(...unlisted.filter(({ address }) => isIP(address) !== 0).map(describeUnknownName));
   const unreachable = new Map(
     [...failures].map(([{ name = '' }, error]) => [name, { why: messageOf(error), reason: reasonOf(error) }]),
   );
-  return {
-    first,
-    reached,
-    unreachable,
-    masters: mastersOf(reached, distinct([...listed, ...unlisted])),
-    sudo: context.sudo,
-    warnings,
-    ...managerOf(nodes),
-  };
+  return { first, reached, unreachable, masters, sudo: context.sudo, warnings, ...managerOf(nodes) };
 }
 
 /**
@@ -105,6 +95,21 @@ function unlistedMasters(
   const hosts =
     listed.length === 0 && namedButDown.length === 0 ? unreached.map(({ address }) => address) : namedButDown;
   return hosts.map((host) => ({ name: host, address: host }));
+}
+
+/**
+ * Warns about a list of masters that was made without the API. Only its Node records a master whose etcd member
+ * was removed, and an even number of masters is a sign of that.
+ */
+function describeIncompleteList(listed: NodeAddress[], found: number): string[] {
+  if (listed.length === 0)
+    return [
+      "Neither the API nor etcd's data lists the masters. If the cluster has others, name all of them on the command line.",
+    ];
+  if (found % 2 === 1) return [];
+  return [
+    `The API did not list the Nodes, and only ${found} masters were found, so one may be missing. Add it to the command line. If it was reset, run \`cpr rescue\` again when the API responds.`,
+  ];
 }
 
 /** Node scripts refuse a machine with another name than the one that they were sent to. */

@@ -84,6 +84,18 @@ describe('discovery without the API', () => {
     assert.match(warnings.join(), new RegExp(`node name of ${addressOf(1)} is unknown.* cannot fence`));
   });
 
+  for (const count of [2, 4])
+    it(`warns that a master may be missing if etcd has ${count} members`, async (t) => {
+      const network = fakeNetwork(t);
+      const remaining = [...Array(count).keys()];
+      for (const index of [...remaining, count]) network.master(index, { members: membersOf(...remaining) });
+      const found = await network.discover(0);
+      assert.equal(Object.keys(found.masters).length, count);
+      assert.match(found.warnings.join(), /may be missing/);
+      const complete = await network.discover(0, count);
+      assert.deepEqual([Object.keys(complete.masters).length, complete.warnings], [count + 1, []]);
+    });
+
   it("does not follow a copy of a master to the original's peers, unless one of them is named too", async (t) => {
     const network = fakeNetwork(t);
     network.master(5, { name: 'master-0' });
