@@ -74,7 +74,7 @@ function provesAuthentication(renewedAt: string | undefined, observed: ObservedK
     return isLeaseFresh(renewedAt, nodeTime);
   // The previous process has exited, and the next one has not finished starting.
   if (unit.activeState === 'activating') return false;
-  if (unit.startedAt === undefined || identity.accepted !== 'rejected')
+  if (unit.startedAt === undefined || identity.accepted === 'yes')
     return isLeaseFresh(renewedAt, nodeTime, unit.startedAt);
   // systemd omits the fraction of a second, in which the previous process may still have renewed the Lease.
   return isLeaseFresh(renewedAt, nodeTime, new Date(Date.parse(unit.startedAt) + 1000).toISOString());

@@ -33,21 +33,26 @@ test('a renewal within the second of the start does not show that a rejected kub
   assert.deepEqual(standings, ['lost', 'latent']);
 });
 
-test('a renewal within the second of the start does not show that a crash-looping kubelet works', () => {
-  const observation = healthyObservation();
-  const kubelet = kubeletOf(observation, 'master-1');
-  const { node } = masterOf(observation, 'master-1');
-  assert.ok(node.known);
-  kubelet.clientCertificate = { state: 'missing' };
-  kubelet.clientFiles = [];
-  kubelet.bootstrap.accepted = 'rejected';
-  kubelet.identity = { accepted: 'unknown', detail: 'no client certificate' };
-  const startedAt = secondsAfter(observedAt, -3);
-  Object.assign(kubelet.unit, { activeState: 'activating', subState: 'auto-restart', startedAt });
-  node.value.leaseRenewedAt = secondsAfter(observedAt, -2.97);
-  const found = classify(masterOf(observation, 'master-1'), observation);
-  assert.deepEqual([found.standing, found.class], ['lost', 'bootstrapRejected']);
-});
+for (const [activeState, subState] of [
+  ['activating', 'auto-restart'],
+  ['active', 'running'],
+]) {
+  test(`without a certificate, a renewal within the second of the start proves nothing (${subState})`, () => {
+    const observation = healthyObservation();
+    const kubelet = kubeletOf(observation, 'master-1');
+    const { node } = masterOf(observation, 'master-1');
+    assert.ok(node.known);
+    kubelet.clientCertificate = { state: 'missing' };
+    kubelet.clientFiles = [];
+    kubelet.bootstrap.accepted = 'rejected';
+    kubelet.identity = { accepted: 'unknown', detail: 'no client certificate' };
+    const startedAt = secondsAfter(observedAt, -3);
+    Object.assign(kubelet.unit, { activeState, subState, startedAt });
+    node.value.leaseRenewedAt = secondsAfter(observedAt, -2.97);
+    const found = classify(masterOf(observation, 'master-1'), observation);
+    assert.deepEqual([found.standing, found.class], ['lost', 'bootstrapRejected']);
+  });
+}
 
 for (const [subState, startedAt] of [
   ['auto-restart', secondsAfter(observedAt, -3600)],
