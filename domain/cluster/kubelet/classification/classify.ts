@@ -69,13 +69,14 @@ function assess(observed: ObservedKubelet): Assessment {
 /** Whether this renewal of the Lease shows that the kubelet authenticates. It may come from the previous process. */
 function provesAuthentication(renewedAt: string | undefined, observed: ObservedKubelet): boolean {
   const { unit, identity, nodeTime } = observed.kubelet;
+  const hasFileFault = clientFileFault(observed) !== undefined;
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
-  if (clientFileFault(observed) === undefined && foreignSubject(observed) === undefined)
-    return isLeaseFresh(renewedAt, nodeTime);
+  if (!hasFileFault && foreignSubject(observed) === undefined) return isLeaseFresh(renewedAt, nodeTime);
   // The previous process has exited, and the next one has not finished starting.
   if (unit.activeState === 'activating') return false;
-  if (unit.startedAt === undefined || identity.accepted === 'yes')
-    return isLeaseFresh(renewedAt, nodeTime, unit.startedAt);
+  // A cluster-admin credential is never tried, so an unknown answer alone is no reason for doubt.
+  const isDoubtful = identity.accepted === 'rejected' || (hasFileFault && identity.accepted !== 'yes');
+  if (unit.startedAt === undefined || !isDoubtful) return isLeaseFresh(renewedAt, nodeTime, unit.startedAt);
   // systemd omits the fraction of a second, in which the previous process may still have renewed the Lease.
   return isLeaseFresh(renewedAt, nodeTime, new Date(Date.parse(unit.startedAt) + 1000).toISOString());
 }

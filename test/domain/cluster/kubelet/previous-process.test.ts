@@ -54,6 +54,31 @@ for (const [activeState, subState] of [
   });
 }
 
+test('a kubelet that runs as cluster-admin does not count as down between its first two renewals', () => {
+  const observation = healthyObservation();
+  observation.platformName = 'kubeadm';
+  const kubelet = kubeletOf(observation, 'master-1');
+  const { node } = masterOf(observation, 'master-1');
+  assert.ok(node.known);
+  Object.assign(kubelet.kubeconfig, {
+    credential: 'client-certificate-data',
+    embeddedOrganizations: ['kubeadm:cluster-admins'],
+    embeddedCommonName: 'kubernetes-admin',
+    embeddedNotAfter: secondsAfter(observedAt, 86_400),
+  });
+  kubelet.identity = { accepted: 'unknown', detail: 'it contains cluster-admin' };
+  kubelet.unit.startedAt = secondsAfter(observedAt, -11);
+  const found = [-10.5, -0.5].map((seconds) => {
+    node.value.leaseRenewedAt = secondsAfter(observedAt, seconds);
+    const { standing, class: kind } = classify(masterOf(observation, 'master-1'), observation);
+    return [standing, kind];
+  });
+  assert.deepEqual(found, [
+    ['latent', 'wrongIdentity'],
+    ['latent', 'wrongIdentity'],
+  ]);
+});
+
 for (const [subState, startedAt] of [
   ['auto-restart', secondsAfter(observedAt, -3600)],
   // systemd clears the start time until it runs the next process.
